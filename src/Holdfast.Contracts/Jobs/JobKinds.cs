@@ -73,6 +73,8 @@ public static class JobKinds
                 RecordFormat.RequireKey(setting, EngineCapabilities.BinaryLogFormat, format, $"Job {role.Name}");
             if (job.Properties.ContainsKey("target-gtid"))
                 RecordFormat.RequireKey("target-gtid", EngineCapabilities.BinaryLogFormat, format, $"Job {role.Name}");
+            foreach (var key in RestoreJob.ReplayKeys.Where(job.Properties.ContainsKey))
+                RecordFormat.RequireKey(key, Nodes.DatabaseWanted.ReplayFormat, format, $"Job {role.Name}");
             if (job.Properties.ContainsKey(BackupJob.MachineKey))
                 RecordFormat.RequireKey(BackupJob.MachineKey, 2, format, $"Job {role.Name}");
             foreach (var key in ImageKeys.Names.Where(job.Properties.ContainsKey))

@@ -18,6 +18,9 @@ namespace Holdfast.Contracts.Nodes;
 /// <param name="ReplaceSource">Whether the restored server replaces the source and continues its backups. By default it is an isolated copy.</param>
 /// <param name="UntilSnapshot">Ignore the backups after this one. Needed when two servers wrote the same timeline.</param>
 /// <param name="Gtid">Instead of another target: recover MariaDB or MySQL up to and including this GTID.</param>
+/// <param name="SkipGtids">MariaDB or MySQL transactions to skip, each as a GTID or as <c>FILE:OFFSET</c>.</param>
+/// <param name="SkipTables">MariaDB or MySQL tables whose changes are skipped, each as <c>DATABASE.TABLE</c>.</param>
+/// <param name="ServerOptions">Further options of the MariaDB or MySQL server that replays the log.</param>
 public sealed record DatabaseWanted(
     string Name,
     string? Id = null,
@@ -31,9 +34,17 @@ public sealed record DatabaseWanted(
     IReadOnlyList<string>? Tables = null,
     bool ReplaceSource = false,
     string? UntilSnapshot = null,
-    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? Gtid = null
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? Gtid = null,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] IReadOnlyList<string>? SkipGtids = null,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] IReadOnlyList<string>? SkipTables = null,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] IReadOnlyList<string>? ServerOptions = null
 )
 {
+    /// <summary>The record format from which every node knows how to skip changes and take server options.</summary>
+    public const int ReplayFormat = 5;
+
+    public bool ChangesReplay() => new[] { SkipGtids, SkipTables, ServerOptions }.Any(list => list is { Count: > 0 });
+
     /// <summary>The product's own command that restores it, but for how its vault is opened and for <see cref="Names"/>, which come after it.</summary>
     /// <param name="target">The folder, or of a dump the file, that it becomes.</param>
     public IReadOnlyList<string> Command(string target) =>
@@ -51,6 +62,9 @@ public sealed record DatabaseWanted(
             .. (Tables ?? []).SelectMany(table => Given("--table", table)),
             .. ReplaceSource ? (string[])["--replace-source"] : [],
             .. Given("--until-snapshot", UntilSnapshot),
+            .. (SkipGtids ?? []).SelectMany(gtid => Given("--skip-gtid", gtid)),
+            .. (SkipTables ?? []).SelectMany(table => Given("--skip-table", table)),
+            .. (ServerOptions ?? []).SelectMany(option => Given("--server-option", option)),
         ];
 
     /// <summary>The end of that command.</summary>

@@ -9,7 +9,7 @@ internal sealed record CoverageResult(
     IReadOnlyDictionary<(string Policy, string Item, string Vault), PolicyCopy> Copies
 )
 {
-    /// <summary>Gets the jobs that have to take a base backup, because their database's log has a gap.</summary>
+    /// <summary>Gets the jobs that have to take a base backup, because their log cannot be replayed.</summary>
     public IReadOnlyList<string> DueBackups { get; init; } = [];
 
     /// <summary>Gets the items of which an administrator has just given up restore points.</summary>

@@ -132,6 +132,7 @@ internal sealed class CoverageRules
             [
                 .. SealingNotices.Of(input),
                 .. ChangedFileNotices.Of(items, input.Series),
+                .. rules._losses.DescribeReplayRisks(),
                 .. from vault in input.Vaults
                 where !rules._checkJobs[VaultState.Normalize(vault.Location)].Any(job => job.IsEnabled)
                 where items.Exists(item => item.Copies.Any(copy => copy.Vault == vault.Name))

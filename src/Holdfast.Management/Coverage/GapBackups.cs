@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Holdfast.Management.Coverage;
 
-/// <summary>Starts the base backups that close gaps in logs.</summary>
+/// <summary>Starts the base backups after a gap in a log, or a failed replay of it.</summary>
 internal sealed partial class GapBackups(AgentLink agent, TimeProvider time, ILogger logger)
 {
     // An archive command that keeps losing segments must not keep the server busy with base backups.
@@ -35,10 +35,10 @@ internal sealed partial class GapBackups(AgentLink agent, TimeProvider time, ILo
 
     private static partial class Log
     {
-        [LoggerMessage(6441, LogLevel.Information, "Started job {Job}, because its database's log has a gap.")]
+        [LoggerMessage(6441, LogLevel.Information, "Started job {Job}, because its database's log cannot be replayed.")]
         public static partial void Started(ILogger logger, string job);
 
-        [LoggerMessage(6442, LogLevel.Warning, "Cannot start job {Job} to close a gap in its log: {Reason}")]
+        [LoggerMessage(6442, LogLevel.Warning, "Cannot start job {Job} for a new base backup: {Reason}")]
         public static partial void Refused(ILogger logger, string job, string reason);
     }
 }

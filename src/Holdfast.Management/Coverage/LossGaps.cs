@@ -1,5 +1,6 @@
 using Holdfast.Cluster.Jobs;
 using Holdfast.Contracts.Coverage;
+using Holdfast.Contracts.Databases;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Management.Compliance;
 using Holdfast.Model.Presence;
@@ -30,13 +31,38 @@ internal sealed class LossGaps(CoverageInput input)
         _logs[database].FirstOrDefault(one => one.Vault.Location == vault.Location).Log?.Gap;
 
     /// <summary>Returns the jobs that have to take a base backup, because their log no longer protects.</summary>
-    public IEnumerable<string> FindDueBackups() =>
-        from one in _logs.SelectMany(same => same)
-        where one.Log.Gap is not null && one.Vault.Problem is null
-        let job = BaseJobOf(one.Vault, one.Log.Host)
-        where job?.Info is { Present: null, Status: not JobStatus.Paused }
-        where !(job!.Info!.Last?.Started > one.Log.Gap!.Since)
-        select job!.Name;
+    public IEnumerable<string> FindDueBackups()
+    {
+        var gaps =
+            from one in _logs.SelectMany(same => same)
+            where one.Log.Gap is not null && one.Vault.Problem is null
+            select (Job: BaseJobOf(one.Vault, one.Log.Host), one.Log.Gap!.Since);
+
+        // An event that cannot be replayed blocks every later commit, as a gap does.
+        var failedReplays =
+            from test in input.Jobs
+            where
+                test is { Options: ProofJob { Host: not null }, LastTest: { State: JobState.Failed, Ended: not null } }
+            where test.LastTest!.Figures.Count > 0
+            from vault in input.Vaults
+            where vault.Problem is null && VaultState.Normalize(vault.Location) == test.Vault
+            let job = BaseJobOf(vault, ((ProofJob)test.Options).Host!)
+            where
+                job?.Options is DatabaseJob database && EngineCapabilities.Find(database.Engine)?.UsesBinaryLog == true
+            select (Job: job, Since: test.LastTest!.Ended!.Value);
+        return from due in gaps.Concat(failedReplays)
+            where due.Job?.Info is { Present: null, Status: not JobStatus.Paused }
+            where !(due.Job!.Info!.Last?.Started > due.Since)
+            select due.Job!.Name;
+    }
+
+    /// <summary>Repeats what the last base backups found that can make the replay of a saved log fail.</summary>
+    public IEnumerable<string> DescribeReplayRisks() =>
+        from job in input.Jobs
+        where job.Info?.Last?.Figures.ContainsKey(DatabaseJob.ReplayRisksFigure) == true
+        let database = job.Options.SnapshotHost()
+        where input.Jobs.Any(log => log.IsWal && log.IsEnabled && log.LogOf == database)
+        select $"Point-in-time recovery of {database} is at risk. Job {job.Name} reported: {job.Info!.Last!.Reason}.";
 
     public bool WasAccepted(IEnumerable<string> hosts) =>
         hosts

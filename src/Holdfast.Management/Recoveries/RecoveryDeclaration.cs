@@ -48,6 +48,8 @@ internal static class RecoveryDeclaration
             throw Invalid("database: cannot be combined with snapshot.");
         else if (request.Database.WhyNot() is var (field, reason))
             throw Invalid($"database.{field}: {reason}");
+        else if (request.Database.ChangesReplay())
+            throw Invalid("database: an instant restore can neither skip changes nor take server options.");
     }
 
     /// <summary>A name such as latest would mean another snapshot by the time that it is approved or retried.</summary>

@@ -13,6 +13,9 @@ public sealed record DatabaseBackupResult(DatabaseSnapshot Saved, BackupCounts C
     /// <summary>Gets why WAL archiving fails; null if it works or is turned off.</summary>
     public string? ArchiveProblem { get; init; }
 
+    /// <summary>Gets the settings and tables with which a replay from this base backup can fail or differ.</summary>
+    public IReadOnlyList<string> ReplayRisks => [.. Saved.Facts.AllDetails(Binlogs.ReplayRisks.Fact)];
+
     /// <summary>Gets why the WAL that was stored cannot be replayed; null if it can.</summary>
     public string? Gap { get; init; }
 

@@ -27,6 +27,9 @@ public sealed record DatabaseOptions
 
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
+    /// <inheritdoc cref="ServerSandbox.Unshare"/>
+    internal string Unshare { get; init; } = ServerSandbox.DefaultUnshare;
+
     /// <exception cref="HoldfastException"><c>database.folder-missing</c></exception>
     internal string RequireDataFolder() =>
         DataFolder

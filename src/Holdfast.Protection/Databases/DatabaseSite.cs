@@ -15,6 +15,8 @@ internal sealed record DatabaseSite(FileOwner Owner)
     /// <summary>Gets the container whose programs are used; null for those of the host.</summary>
     public DatabaseContainer? Container { get; private init; }
 
+    public ServerSandbox? Sandbox { get; init; }
+
     /// <summary>Programs that work on restored files run on this host.</summary>
     public static implicit operator DatabaseSite(FileOwner owner) => new(owner);
 
@@ -45,12 +47,8 @@ internal sealed record DatabaseSite(FileOwner Owner)
         var switches = FileOwner.Self.User == 0 && Owner.User != 0;
         // Servers are not in every user's PATH.
         var path = $"{Environment.GetEnvironmentVariable("PATH")}:/usr/sbin:/sbin";
-        Dictionary<string, string?> environment = new(Variables)
-        {
-            ["LC_ALL"] = "C",
-            ["TZ"] = "UTC",
-            ["PATH"] = path,
-        };
+        Dictionary<string, string?> environment = new(Variables) { ["LC_ALL"] = "C", ["PATH"] = path };
+        environment.TryAdd("TZ", "UTC");
         // setpriv starts even if the program is missing, and its exit code would pass for the program's.
         if (switches && !Exists(program, path))
             throw DatabaseProgram.Missing(program, new Win32Exception(Errno.NoSuchFile));
@@ -63,12 +61,13 @@ internal sealed record DatabaseSite(FileOwner Owner)
                 environment[variable] = null;
         }
 
-        return new(program, arguments)
+        ProcessSpec spec = new(program, arguments)
         {
             WorkingDirectory = "/",
             Environment = environment,
             User = switches ? new(Owner.User, Owner.Group, Groups: []) : null,
         };
+        return Sandbox?.Wrap(spec) ?? spec;
     }
 
     private ProcessSpec SpecInside(DatabaseContainer container, string program, IEnumerable<string> arguments)

@@ -25,16 +25,17 @@ internal sealed class GuardedServer : IAsyncDisposable
     public bool HasEnded => _process.HasExited;
 
     /// <summary>Starts one.</summary>
-    /// <param name="owner">As whom.</param>
+    /// <param name="site">Where, and as whom.</param>
     /// <param name="signal">What asks it to end, such as <c>INT</c>.</param>
     /// <param name="program">The server.</param>
     /// <param name="arguments">Its arguments.</param>
     /// <param name="time">The clock.</param>
-    public static GuardedServer Start(FileOwner owner, string signal, string program, IEnumerable<string> arguments, TimeProvider time)
+    public static GuardedServer Start(
+        DatabaseSite site, string signal, string program, IEnumerable<string> arguments, TimeProvider time)
     {
         // The shell becomes the server; its child waits for our end of the pipe to close and then tells the server, unless that has ended and its number may be another's.
         var guard = $"exec 3<&0; {{ read -r _ <&3; read -r _ _ _ parent _ </proc/self/stat; [ \"$parent\" = $$ ] && kill -{signal} $$; }} >/dev/null 2>&1 & exec \"$@\" 3<&- </dev/null";
-        return new(DatabaseProgram.Start(owner, "sh", ["-c", guard, "sh", program, .. arguments]), time);
+        return new(DatabaseProgram.Start(site, "sh", ["-c", guard, "sh", program, .. arguments]), time);
     }
 
     /// <summary>What it said, once it has ended.</summary>

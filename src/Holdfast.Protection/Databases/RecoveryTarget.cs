@@ -17,6 +17,8 @@ public abstract record RecoveryTarget
     /// <value>The default is null: the newest that the base leads to.</value>
     public uint? Timeline { get; init; }
 
+    public ReplayOptions Replay { get; init; } = ReplayOptions.None;
+
     public sealed record End : RecoveryTarget;
 
     public sealed record Consistent : RecoveryTarget;

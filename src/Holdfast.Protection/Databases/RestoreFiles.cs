@@ -12,6 +12,11 @@ internal static class RestoreFiles
             throw DatabaseErrors.FolderNotEmpty(directory);
     }
 
+    /// <summary>Whether a directory has nothing but what a new file system has.</summary>
+    public static bool IsNewFileSystem(string directory) =>
+        Directory.Exists(directory)
+        && Directory.EnumerateFileSystemEntries(directory).All(path => Path.GetFileName(path) == "lost+found");
+
     public static bool IsEmpty(string directory) =>
         Directory.Exists(directory) ? !Directory.EnumerateFileSystemEntries(directory).Any() : !File.Exists(directory);
 

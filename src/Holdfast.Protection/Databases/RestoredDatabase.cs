@@ -32,6 +32,9 @@ public sealed record RestoredDatabase(string Folder, DatabaseSnapshot Base, Reco
     /// <summary>Gets where the replay ended, if the restore itself has replayed the log.</summary>
     public string? ReachedPoint { get; init; }
 
+    /// <summary>Gets the directories besides <see cref="Folder"/> that recovery may write to.</summary>
+    internal IReadOnlyList<string> Tablespaces { get; init; } = [];
+
     /// <summary>Gets the values that recovery needs for <see cref="Postgres.RecoveryLimits.All"/>.</summary>
     internal IReadOnlyList<int> Limits { get; init; } = [];
 

@@ -147,7 +147,8 @@ internal sealed class RestoreBatch(IRestoreSource vault, TargetRoot target, Rest
     {
         if (All(file, cancellationToken) is not { } places) return null;
         using var open = target.Open(file.Path, LibC.ReadOnly | LibC.NonBlocking);
-        if (request.Overwrite.Trusts(file.Node, open))
+        // The time of a SQLite database says nothing about the commits in its WAL or journal.
+        if (file.BeforeWrite is null && request.Overwrite.Trusts(file.Node, open))
         {
             log.AddTrusted();
             return [];

@@ -41,7 +41,9 @@ internal sealed class RestoreWalk(IRestoreSource vault, TargetRoot? target, Rest
             return; // Nor is anything deleted there: nobody knows what should be there.
         }
 
-        frame.Sqlite = target is null ? null : new(target, frame.Path, tree, request, log);
+        var sidecars = await SqliteSidecars.FindUnselectedAsync(
+            vault, frame.SnapshotPath, tree, request, cancellationToken);
+        frame.Sqlite = target is null ? null : new(target, frame.Path, tree, sidecars, request, log);
         HashSet<string> names = new(StringComparer.Ordinal);
         foreach (var node in tree.Nodes)
         {
@@ -55,6 +57,7 @@ internal sealed class RestoreWalk(IRestoreSource vault, TargetRoot? target, Rest
 
             var (isSelected, below) = request.Selection.Select(snapshotPath);
             if (isSelected) log.Matches.Add(snapshotPath);
+            isSelected |= sidecars.Contains(node.Name);
             if (node.IsUnreadable)
             {
                 if (isSelected || below) log.Report(snapshotPath, FileIssueKind.Unreadable, node.Error);

@@ -3,6 +3,7 @@ using Holdfast.Linux.Native;
 using Holdfast.Protection.Backups;
 using Holdfast.Protection.Databases.Files.Sqlite;
 using Holdfast.Protection.Scanning;
+using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Trees;
 
 namespace Holdfast.Protection.Restores;
@@ -10,16 +11,58 @@ namespace Holdfast.Protection.Restores;
 /// <summary>Keeps each SQLite database in an existing directory together with its own WAL and journal.</summary>
 /// <remarks>SQLite applies whichever it finds beside a database, so those of another time corrupt it.</remarks>
 /// <param name="tree">The directory in the snapshot.</param>
+/// <param name="unselected">The result of <see cref="FindUnselectedAsync"/>.</param>
 internal sealed class SqliteSidecars(
     TargetRoot target,
     LinuxPath directory,
     Tree tree,
+    List<string> unselected,
     RestoreRequest request,
     RestoreLog log
 )
 {
     private readonly Dictionary<string, bool> _isKept = new(StringComparer.Ordinal);
     private readonly Dictionary<string, List<string>> _stale = new(StringComparer.Ordinal);
+
+    /// <summary>Returns the WALs and journals that are restored only because their database is selected.</summary>
+    public static async ValueTask<List<string>> FindUnselectedAsync(
+        IBlobSource vault,
+        string snapshotPath,
+        Tree tree,
+        RestoreRequest request,
+        CancellationToken token
+    )
+    {
+        List<string> names = [];
+        foreach (var node in tree.Nodes)
+        {
+            if (
+                SqliteFiles.DatabaseOf(node.Name) is { } database
+                && node is { Type: NodeType.File, Content: [var first, ..] }
+                && !IsSelected(node.Name)
+                && IsSelected(database)
+                && tree.Find(database) is { Type: NodeType.File }
+                && await IsLogAsync(first)
+            )
+                names.Add(node.Name);
+        }
+
+        return names;
+
+        bool IsSelected(string name) => request.Selection.Select(SnapshotPaths.Join(snapshotPath, name)).IsSelected;
+
+        async Task<bool> IsLogAsync(BlobId start)
+        {
+            try
+            {
+                return SqliteFiles.IsActiveLog(await vault.LoadAsync(BlobKind.Data, start, token));
+            }
+            catch (HoldfastException damaged) when (damaged.Kind is ErrorKind.NotFound or ErrorKind.Conflict)
+            {
+                return true; // Its restore reports the damage.
+            }
+        }
+    }
 
     /// <summary>Whether an existing entry is kept. A sidecar follows its database, which comes first.</summary>
     /// <returns>Null if it is neither a database nor a sidecar.</returns>
@@ -84,7 +127,8 @@ internal sealed class SqliteSidecars(
     }
 
     private bool IsRestored(string name) =>
-        tree.Find(name) is not null && request.Selection.Select(SnapshotPathOf(name)).IsSelected;
+        unselected.Contains(name)
+        || (tree.Find(name) is not null && request.Selection.Select(SnapshotPathOf(name)).IsSelected);
 
     private bool IsActive(string name) => Test(name, SqliteFiles.IsActiveSidecar);
 

@@ -51,6 +51,9 @@ internal static class DatabaseRestorePoint
             ? only with
             {
                 Timeline = database.Timeline,
+                Replay = database.ChangesReplay()
+                    ? new(database.SkipGtids ?? [], database.SkipTables ?? [], database.ServerOptions ?? [])
+                    : ReplayOptions.None,
             }
             : throw new UsageException(
                 "target-twice",

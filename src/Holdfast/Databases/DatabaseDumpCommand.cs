@@ -15,7 +15,7 @@ internal static class DatabaseDumpCommand
     {
         var access = new VaultAccess();
         var engine = new EngineOptions();
-        var point = new TargetOptions();
+        var point = new TargetOptions { HasReplay = true };
         var name = new Argument<string>("NAME") { Description = "The server's name in the vault." };
         var database = new Argument<string>("DATABASE") { Description = "The database to dump." };
         var tables = Arguments.List("--table", "Dump only this table. PostgreSQL also accepts patterns.", "TABLE");

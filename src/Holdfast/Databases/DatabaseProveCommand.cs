@@ -15,7 +15,7 @@ internal static class DatabaseProveCommand
     {
         var access = new VaultAccess();
         var engine = new EngineOptions();
-        var point = new TargetOptions();
+        var point = new TargetOptions { HasReplay = true };
         var name = new Argument<string>("NAME") { Description = "The database's name in the vault." };
         var scratch = DatabaseDumpCommand.ScratchOption();
         var verb = access.AddTo(point.AddTo(engine.AddProgramsTo(new Verb("prove", "Verify a backup: restore it to a temporary server and check its tables and indexes. Exits with 4 if verification fails.",
@@ -29,8 +29,9 @@ internal static class DatabaseProveCommand
                 var proof = await new DatabaseRehearsal(engine.Of(run, chain[0].Facts), repository, run.Surroundings.Time).ProveAsync(chain, wanted, point.Base(run), run.Get(scratch), cancellationToken);
                 if (wanted is RecoveryTarget.End) proof = proof.WithUnreadable(unreadable);
 
-                // A mistyped target or base says nothing about the backup.
-                if (wanted is RecoveryTarget.End && (proof.Base != "" || point.Base(run) is null))
+                // A mistyped target or base says nothing about the backup, and neither does a replay that was changed.
+                if (wanted is RecoveryTarget.End { Replay.IsEmpty: true }
+                    && (proof.Base != "" || point.Base(run) is null))
                 {
                     var tested = chain.FirstOrDefault(entry => entry.Snapshot.LastingId == proof.Base)
                         ?? chain.LastOrDefault(entry => entry.IsBase) ?? chain[0];

@@ -24,7 +24,7 @@ internal static class DatabaseRestoreCommand
     {
         var access = new VaultAccess();
         var engine = new EngineOptions();
-        var point = new TargetOptions();
+        var point = new TargetOptions { HasReplay = true };
         var (instant, role) = (new InstantRestoreOptions(), new RoleOptions());
         var name = new Argument<string>("NAME") { Description = "The database's name in the vault." };
         var target = new Option<string>("--target") { Description = "The new data directory. It must be empty or not exist.", HelpName = "DIRECTORY", Required = true };

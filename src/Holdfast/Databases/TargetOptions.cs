@@ -32,6 +32,16 @@ internal sealed class TargetOptions
     private readonly Option<string?> _base = Arguments.Text("--base", "The base backup to start from. The default is the newest before the target.", "SNAPSHOT");
     private readonly Option<string?> _until = Arguments.Text("--until-snapshot", "Ignore the backups after this one. Needed when two servers wrote the same timeline.", "SNAPSHOT");
     private readonly Option<string?> _id = Arguments.Text("--id", "The database's system identifier, if several databases share the name.", "ID");
+    private readonly Option<string[]> _skipGtids = Arguments.Repeated(
+        "--skip-gtid", "Skip a transaction of MariaDB or MySQL. Name one without a GTID as FILE:OFFSET.", "GTID");
+    private readonly Option<string[]> _skipTables = Arguments.Repeated(
+        "--skip-table", "Skip the changes to a table of MariaDB or MySQL after the base backup.", "DATABASE.TABLE");
+    private readonly Option<string[]> _serverOptions = Arguments.Repeated(
+        "--server-option", "An option of the MariaDB or MySQL server that replays the log, or timezone=ZONE.",
+        "NAME=VALUE");
+
+    /// <summary>Gets whether the command can replay a binary log.</summary>
+    public bool HasReplay { get; init; }
 
     public T AddTo<T>(T command)
         where T : Command
@@ -45,6 +55,7 @@ internal sealed class TargetOptions
         command.Add(_base);
         command.Add(_until);
         command.Add(_id);
+        if (HasReplay) Array.ForEach<Option>([_skipGtids, _skipTables, _serverOptions], command.Add);
         return command;
     }
 
@@ -83,5 +94,9 @@ internal sealed class TargetOptions
 
     public DatabaseWanted Read(Invocation run, string name) =>
         new(name, run.Get(_id), run.Get(_time), run.Get(_place), run.Get(_transaction), run.Get(_immediate), run.Get(_timeline), Base(run),
-            UntilSnapshot: Until(run), Gtid: run.Get(_gtid));
+            UntilSnapshot: Until(run), Gtid: run.Get(_gtid),
+            SkipGtids: Given(run, _skipGtids), SkipTables: Given(run, _skipTables),
+            ServerOptions: Given(run, _serverOptions));
+
+    private static string[]? Given(Invocation run, Option<string[]> option) => run.Has(option) ? run.Get(option) : null;
 }

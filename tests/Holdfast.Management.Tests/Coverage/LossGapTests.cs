@@ -1,5 +1,7 @@
+using System.Collections.Immutable;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Contracts.Coverage;
+using Holdfast.Contracts.Jobs;
 using Holdfast.Management.Alerts;
 using Holdfast.Management.Coverage;
 using Holdfast.Model.Presence;
@@ -55,6 +57,42 @@ public sealed class LossGapTests
 
         _lastBase = Now;
         Assert.Empty(_world.Judge().DueBackups);
+    }
+
+    [Theory]
+    [InlineData("mariadb", true)]
+    [InlineData("postgresql", false)]
+    public void A_failed_test_restore_of_a_binary_log_starts_one_base_backup(string engine, bool isDue)
+    {
+        var (runs, figures) = (_world.Runs, ImmutableSortedDictionary<string, long>.Empty.Add("logs", 1));
+        var failed = Info("test").Last! with { State = JobState.Failed, Ended = Now.AddMinutes(-1), Figures = figures };
+        _world.Job("test", "a", Far, ["run=prove", "host=orders", "schedule=every 7d"]);
+        _world.Runs = job =>
+            job.Options is DatabaseJob database
+                ? runs(job) with
+                {
+                    Options = database with { Engine = engine },
+                }
+                : job with
+                {
+                    LastTest = failed,
+                };
+
+        Assert.Equal(isDue ? ["base"] : [], _world.Judge().DueBackups);
+
+        _lastBase = Now;
+        Assert.Empty(_world.Judge().DueBackups);
+    }
+
+    [Fact]
+    public void A_risk_that_the_base_backup_found_is_a_notice()
+    {
+        var (runs, figures) = (_world.Runs, ImmutableSortedDictionary<string, long>.Empty.Add("replayRisks", 1));
+        Assert.DoesNotContain(_world.Evaluate().Notices!, notice => notice.Contains("at risk"));
+        var last = Info("base").Last! with { Reason = "shop.visits is a MEMORY table", Figures = figures };
+        _world.Runs = job => job.IsWal ? runs(job) : job with { Info = Info("base") with { Last = last } };
+
+        Assert.Contains(_world.Evaluate().Notices!, notice => notice.Contains("shop.visits"));
     }
 
     [Fact]

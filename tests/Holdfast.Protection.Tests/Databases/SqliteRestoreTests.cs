@@ -61,6 +61,44 @@ public sealed class SqliteRestoreTests
     }
 
     [Fact]
+    public async Task A_main_file_that_looks_unchanged_is_compared_before_its_wal_is_removed()
+    {
+        await using var lab = await CreateAsync("wal");
+        await lab.RunAsync("pragma wal_checkpoint(truncate); update t set v = 1");
+        var backup = await lab.BackUpAsync();
+        var saved = File.GetLastWriteTimeUtc($"{await lab.RestoreAsync(backup)}/app.db");
+        await lab.Program.KillAsync();
+        TestProcess.Run("touch", "-r", $"{await lab.RestoreAsync(backup)}/app.db", lab.Database);
+        Assert.Equal(saved, File.GetLastWriteTimeUtc(lab.Database));
+
+        await lab.RestoreAsync(await lab.InPlaceAsync(backup) with { Overwrite = OverwriteMode.IfChanged });
+
+        Assert.Equal(
+            "100",
+            TestProcess.Run("sqlite3", lab.Database, "select count(*) from t where v = 1").Output.Trim()
+        );
+    }
+
+    [Fact]
+    public async Task A_selected_database_brings_its_wal_and_no_other_file()
+    {
+        await using var lab = await CreateAsync("wal");
+        await File.WriteAllTextAsync($"{lab.Database}-journal", "A diary");
+        var request = await lab.InPlaceAsync(await lab.BackUpAsync(lab.Request with { Databases = null }));
+        var target = lab.Files.PathOf("one");
+
+        await lab.RestoreAsync(
+            request with
+            {
+                Target = target,
+                Selection = new() { Includes = new(["/app.db"]) },
+            }
+        );
+
+        Assert.Equal(("app.db app.db-wal", "ok 100"), (Names(target), Check(target)));
+    }
+
+    [Fact]
     public async Task A_database_with_an_open_wal_is_not_overwritten()
     {
         await using var lab = await CreateAsync("wal");

@@ -32,6 +32,9 @@ public sealed record DatabaseJob(
     /// <summary>The figure of a base backup that completed while the server could not archive its WAL.</summary>
     public const string ArchiveFailingFigure = "archiveFailing";
 
+    /// <summary>The number of settings and kinds of table with which a replay from a base backup is unsafe.</summary>
+    public const string ReplayRisksFigure = "replayRisks";
+
     /// <summary>
     /// The figure of a WAL run that may have left commits on the server: the time of the newest data in the vault, in
     /// Unix milliseconds. A run without it has stored every commit from before its start.

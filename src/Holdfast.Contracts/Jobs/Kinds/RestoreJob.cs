@@ -28,6 +28,9 @@ public sealed record RestoreJob(
         "immediate",
     ];
 
+    /// <summary>Gets the keys that change the replay of a binary log.</summary>
+    public static IReadOnlyList<string> ReplayKeys { get; } = ["skip-gtids", "skip-tables", "server-options"];
+
     public static JobKind<RestoreJob> Kind { get; } =
         new(
             "restore",
@@ -57,6 +60,9 @@ public sealed record RestoreJob(
                 Text("target-lsn", "Recover to a WAL position (LSN), such as 16/B374D848."),
                 Text("target-xid", "Recover up to and including a transaction."),
                 Text("target-gtid", "Recover MariaDB or MySQL up to and including the transaction with this GTID."),
+                Phrases("skip-gtids", "MariaDB or MySQL transactions to skip, each as a GTID or as FILE:OFFSET."),
+                Phrases("skip-tables", "MariaDB or MySQL tables whose changes are skipped, each as DATABASE.TABLE."),
+                Phrases("server-options", "Further options of the server that replays a binary log, as NAME=VALUE."),
                 Text("immediate", "Recover only to the end of the base backup: on or off (the default)."),
                 Text("timeline", "The timeline to follow. Required when timelines have diverged."),
                 Text("base", "The base backup to start from. The default is the newest before the target."),
@@ -106,6 +112,9 @@ public sealed record RestoreJob(
                 .Add("target-lsn", database.Lsn)
                 .Add("target-xid", database.Transaction?.ToString(CultureInfo.InvariantCulture))
                 .Add("target-gtid", database.Gtid)
+                .Add("skip-gtids", database.SkipGtids)
+                .Add("skip-tables", database.SkipTables)
+                .Add("server-options", database.ServerOptions)
                 .Add("immediate", database.Immediate)
                 .Add("timeline", database.Timeline?.ToString(CultureInfo.InvariantCulture))
                 .Add("base", database.Base)
@@ -139,6 +148,7 @@ public sealed record RestoreJob(
             "needs the key database.",
             [
                 .. RecoveryTargets,
+                .. ReplayKeys,
                 "database-id",
                 "timeline",
                 "base",
@@ -192,8 +202,13 @@ public sealed record RestoreJob(
             reader.Selection("tables"),
             reader.Switch("replace-source"),
             reader.Text("until-snapshot"),
-            reader.Text("target-gtid")
+            reader.Text("target-gtid"),
+            ListOrNull("skip-gtids"),
+            ListOrNull("skip-tables"),
+            ListOrNull("server-options")
         );
+
+        IReadOnlyList<string>? ListOrNull(string key) => reader.Has(key) ? reader.List(key) : null;
     }
 
     // A time without a date would mean another day in a later attempt.

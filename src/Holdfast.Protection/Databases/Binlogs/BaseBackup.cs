@@ -13,8 +13,8 @@ internal sealed class BaseBackup(BinlogEngine engine, LiveServer server) : IOnli
 
     public BackupProgress Progress => _backup?.Meter.Read() ?? new();
 
-    // It reads everything, whatever the parent.
-    public bool CanBuildOn(DatabaseSnapshot parent) => !ServerIdentity.Differs(parent, ServerIdentity.Of(server.Data));
+    // It reads everything, so each one is a full backup.
+    public bool CanBuildOn(DatabaseSnapshot parent) => false;
 
     public async Task<SavedDatabase> SaveAsync(
         VaultRepository vault,
@@ -29,13 +29,14 @@ internal sealed class BaseBackup(BinlogEngine engine, LiveServer server) : IOnli
             new("owner", new AccountNames().User(owner.User)),
             new("owner-ids", $"{owner.User}:{owner.Group}"),
             .. ServerIdentity.FactsOf(server.Data),
-            .. engine.RecordedSettings.Select(name =>
-                KeyValuePair.Create(BinlogFacts.SettingPrefix + name, server[name])
-            ),
+            .. await SourceSettings.ReadAsync(engine, server, cancellationToken),
         ];
         if (server.Client.Site.Container is { } container)
             details.Add(new(ContainerOrigin.Fact, container.Name));
         var start = await TryStartLogAsync(cancellationToken);
+        var risks = start is null ? [] : await ReplayRisks.FindAsync(server, cancellationToken);
+        details.AddRange(risks.Select(risk => KeyValuePair.Create(ReplayRisks.Fact, risk)));
+        _warnings.AddRange(risks);
         _backup = new TreeBackup(vault, vault, new Chunker(vault.Config.ChunkerPolynomial), time);
         var result = await engine.CopyAsync(server, _backup, _warnings, RecordStopAsync, cancellationToken);
         return new(result, ["/" + engine.BaseEntry], details) { Warnings = _warnings };

@@ -43,7 +43,9 @@ internal sealed class BinlogBackup(
         var position = server is null ? null : await server.ReadPositionAsync(token);
         var isDurable = settings.IsDurable && (recorded is null || BinlogSettings.Of(recorded).IsDurable);
         var batch = ReadBatch(known, data, settings with { IsDurable = isDurable }, position, token);
-        var warning = server is null ? $"The server of '{name}' is not running. Only its files were read." : null;
+        var warning = server is null
+            ? $"The server of '{name}' is not running. Only its files were read."
+            : await SourceSettings.FindChangeAsync(known.Bases[^1].Facts, server, began, token);
         if (batch.Ranges.Count == 0)
             return known.FindOpenGap() is { } gap ? throw BinlogRules.Error(gap) : await EndIdleAsync(warning, token);
 

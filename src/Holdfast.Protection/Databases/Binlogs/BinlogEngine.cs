@@ -28,13 +28,6 @@ public abstract class BinlogEngine : IDatabaseEngine
     /// <summary>Gets the additional options of a temporary server.</summary>
     internal abstract string[] TemporaryOptions { get; }
 
-    internal abstract string TemporaryUser { get; }
-
-    internal abstract string[] BinlogOptions { get; }
-
-    /// <summary>Gets the client option that keeps or strips comments during a replay.</summary>
-    internal abstract string CommentsOption { get; }
-
     internal abstract string[] DumpOptions { get; }
 
     /// <summary>Gets a query that returns rows only on a replica.</summary>
@@ -60,7 +53,7 @@ public abstract class BinlogEngine : IDatabaseEngine
     public async Task<ITemporaryInstance> StartTemporaryAsync(
         RestoredDatabase restored,
         CancellationToken cancellationToken
-    ) => await RestoredServer.StartAsync(this, restored.Folder, restored.ReachedPoint ?? "", cancellationToken);
+    ) => await RestoredServer.StartAsync(this, restored, replay: null, cancellationToken);
 
     internal string PathOf(string program) =>
         Options.Programs is { } directory
@@ -71,8 +64,10 @@ public abstract class BinlogEngine : IDatabaseEngine
 
     internal abstract string PositionQuery(string version);
 
-    /// <summary>The statements that let <see cref="TemporaryUser"/> log in with all privileges.</summary>
-    internal abstract string CreateAccount(string password);
+    /// <summary>The options that make a server read its relay logs from a directory.</summary>
+    internal abstract string[] ApplierOptions(string directory);
+
+    internal abstract LogApplier ApplierOf(SqlClient client);
 
     /// <summary>Copies the running server into the vault as <see cref="BaseEntry"/>.</summary>
     /// <param name="onCopied">Call it as soon as the copy's state is fixed.</param>

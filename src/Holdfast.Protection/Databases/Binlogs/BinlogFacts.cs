@@ -10,7 +10,6 @@ internal static class BinlogFacts
     public const string Gtids = "binlog-gtids";
     public const string BaseName = "binlog-basename";
     public const string Durable = "binlog-durable";
-    public const string SettingPrefix = "setting-";
 
     public static KeyValuePair<string, string> Version { get; } = new("binlog-format", "1");
 

@@ -10,11 +10,15 @@ internal sealed class BinlogRestore(BinlogEngine engine, DatabaseRestoreRequest 
     private readonly StoredFiles _files = new(request.Source, request.Meter);
     private readonly BinlogStaging _log = new(request.Source, request.Meter);
     private readonly List<string> _warnings = [];
+    private readonly ReplayOptions _options = request.Target.Replay;
 
     public async Task<RestoredDatabase> RunAsync(CancellationToken token)
     {
+        var selection = new ReplaySelection(_options);
         var plan = await PlanAsync(token);
-        RestoreFiles.RequireEmpty(_folder);
+        SourceSettings.Validate(plan.Base.Facts, _options, hasLog: plan.Path.Count > 0);
+        if (!RestoreFiles.IsNewFileSystem(_folder))
+            RestoreFiles.RequireEmpty(_folder);
         var entry = await _files.FindAsync(plan.Base.Snapshot.Tree, engine.BaseEntry, token)
             ?? throw DatabaseErrors.Damaged(plan.Base, $"{engine.BaseEntry} is missing");
         if (BinlogChain.InterruptionIn(plan.Path) is { } file)
@@ -26,6 +30,7 @@ internal sealed class BinlogRestore(BinlogEngine engine, DatabaseRestoreRequest 
             { } earlier
         )
             _warnings.Add(ServerIdentity.DescribeChange(earlier, plan.Base));
+        _warnings.AddRange(DescribeSource(plan));
         var owner = OwnerOf(plan.Base);
         var restored = ContainerOrigin.Explain(Describe(plan, entry, owner), owner);
         if (request.DryRun)
@@ -45,8 +50,9 @@ internal sealed class BinlogRestore(BinlogEngine engine, DatabaseRestoreRequest 
             StoredFiles.MakeFolderWithin(reachable, owner);
             var data = Path.Combine(reachable, "data");
             await UnpackAsync(plan.Base.Facts, entry, data, owner, token);
-            await _log.WriteAsync(plan, (request.Target as RecoveryTarget.Moment)?.Time, reachable, owner, token);
-            reached = await RecoverAsync(plan.Base, data, token);
+            await _log.WriteAsync(plan, (request.Target as RecoveryTarget.Moment)?.Time, selection, reachable, token);
+            selection.RequireSkipsAfter(start: null);
+            reached = await RecoverAsync(restored with { Folder = data }, selection, token);
             if (scratch is not null)
                 await DatabaseProgram.RunAsync(FileOwner.Self, "mv", [data, work], "database.write-failed", token);
         }
@@ -60,9 +66,11 @@ internal sealed class BinlogRestore(BinlogEngine engine, DatabaseRestoreRequest 
             Directory.Move(path, Path.Combine(target, Path.GetFileName(path)));
         Directory.Delete(work, recursive: true);
         await DatabaseProgram.RunAsync(FileOwner.Self, "sync", ["-f", target], "database.write-failed", token);
-        string[] unlogged = _log.Last is null
-            ? []
-            : ["It lacks any change that was made after the base backup with sql_log_bin=0 or without log_bin."];
+        _warnings.AddRange(DescribeSkips(selection));
+        string[] unlogged =
+            selection.Runs.Count == 0
+                ? []
+                : ["It lacks any change that was made after the base backup with sql_log_bin=0 or without log_bin."];
         return restored with
         {
             ReachedPoint = reached,
@@ -83,6 +91,27 @@ internal sealed class BinlogRestore(BinlogEngine engine, DatabaseRestoreRequest 
 
     private static HoldfastException Unsupported(string message, string hint) =>
         new(ErrorKind.Invalid, "database.target-unsupported", message, hint);
+
+    private static IEnumerable<string> DescribeSkips(ReplaySelection selection) =>
+        [
+            .. selection.Skipped.Select(transaction => $"The replay skipped {transaction}."),
+            .. selection.Tables.Select(table =>
+                table.Value is { } last
+                    ? $"The replay skipped all changes to {table.Key}. The last one is {last}."
+                    : $"The replay skipped all changes to {table.Key}, but no transaction names that table."
+            ),
+        ];
+
+    private IEnumerable<string> DescribeSource(BinlogRestorePlan plan)
+    {
+        var facts = plan.Base.Facts;
+        string?[] replay = [SourceSettings.DescribeAssumption(facts, _options), .. facts.AllDetails(ReplayRisks.Fact)];
+        return
+        [
+            .. plan.Path.Count > 0 ? replay.OfType<string>() : [],
+            .. request.ReplaceSource ? SourceSettings.DescribeDirectories(facts) : [],
+        ];
+    }
 
     private async Task<BinlogRestorePlan> PlanAsync(CancellationToken token)
     {
@@ -172,16 +201,7 @@ internal sealed class BinlogRestore(BinlogEngine engine, DatabaseRestoreRequest 
     {
         StoredFiles.MakeFolderWithin(data, owner);
         var lines = await engine.UnpackAsync(_files, entry, data, _warnings, token);
-        foreach (var name in engine.RecordedSettings)
-        {
-            // A value must add neither another option nor a path.
-            if (
-                facts.Detail(BinlogFacts.SettingPrefix + name) is { Length: > 0 } value
-                && value.All(character => char.IsAsciiLetterOrDigit(character) || character is ':' or ';' or '_')
-            )
-                lines.Add($"{name}={value}");
-        }
-
+        lines.AddRange(SourceSettings.OptionsOf(engine, facts, _options));
         if (!request.ReplaceSource)
             lines.AddRange(engine.Isolation.Select(option => option.TrimStart('-')));
         RestoreFiles.Write(Path.Combine(data, RestoredServer.OptionFile), string.Join('\n', lines) + "\n", owner);
@@ -190,29 +210,43 @@ internal sealed class BinlogRestore(BinlogEngine engine, DatabaseRestoreRequest 
     }
 
     /// <returns>A description of the point that was reached.</returns>
-    private async Task<string> RecoverAsync(DatabaseSnapshot backup, string data, CancellationToken token)
+    private async Task<string> RecoverAsync(
+        RestoredDatabase restored,
+        ReplaySelection selection,
+        CancellationToken token
+    )
     {
-        var reached = "the end of the backup";
-        var statements = engine.FinalStatements(isCopy: !request.ReplaceSource);
-        if (_log.Last is null && statements is null)
+        var (reached, isCopy, hasLog) = ("the end of the backup", !request.ReplaceSource, selection.Runs.Count > 0);
+        var statements = engine.FinalStatements(isCopy);
+        if (!hasLog && statements is null)
             return reached;
 
-        await using var server = await RestoredServer.StartAsync(engine, data, reached, token);
-        if (_log.Last is { } last)
+        var directory = Path.GetDirectoryName(restored.Folder)!;
+        var options = BinlogReplay.ServerOptions(engine, directory, selection);
+        await using var server = await RestoredServer.StartAsync(
+            engine,
+            restored,
+            hasLog ? (directory, options) : null,
+            token
+        );
+        if (hasLog)
         {
-            var start = ExactPosition(backup, await engine.ReadBasePositionAsync(data, server.Client, token));
-            if (_log.Files.FindAll(file => start.IsBefore(file.End)) is [var first, ..] files)
+            var reported = await engine.ReadBasePositionAsync(restored.Folder, server.Client, token);
+            var replay = new BinlogReplay(
+                engine,
+                server.Client,
+                _log,
+                selection,
+                ExactPosition(restored.Base, reported)
+            );
+            if (await replay.RunAsync(isCopy, _warnings, token) is { } last)
             {
-                var offset = first.End.File == start.File ? start.Offset : BinlogScanner.MagicBytes;
-                await server.ReplayAsync(files.ConvertAll(file => file.Path), offset, token);
-                var gtid = last.Gtid is null ? "" : $"GTID {last.Gtid}, ";
-                reached = $"{files[^1].End} ({gtid}committed at {BinlogRestorePlan.Format(last.Time)})";
+                var gtid = last.Logged.Gtid is null ? "" : $"GTID {last.Id}, ";
+                reached = $"{last.End} ({gtid}committed at {BinlogRestorePlan.Format(last.Logged.Time)})";
             }
         }
 
-        if (statements is not null)
-            await server.Client.QueryAsync(statements, token);
-        await server.StopAsync(token);
+        await server.StopAsync(statements, token);
         return reached;
     }
 

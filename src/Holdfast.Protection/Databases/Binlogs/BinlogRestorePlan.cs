@@ -78,6 +78,21 @@ internal sealed record BinlogRestorePlan(DatabaseSnapshot Base, List<StoredRange
     /// <summary>Gets where the replay ends, if that is known before the log is read.</summary>
     public BinlogPosition? Stop { get; init; }
 
+    /// <summary>Whether a transaction is at or before the target; null if its time does not tell.</summary>
+    public bool? Wants(StoredRange stored, BinlogTransaction transaction, DateTimeOffset? time)
+    {
+        if (Stop is { } stop)
+            return stop.Id != stored.Range.Start.Id || transaction.End <= stop.Offset;
+        if (time is not { } limit || !transaction.MayFollow(limit))
+            return true;
+
+        // A time after the snapshot's own comes from SET TIMESTAMP, and must not end the replay early.
+        var saved = stored.Entry.Snapshot.Time;
+        return transaction.Time <= saved ? false
+            : saved <= limit ? true
+            : null;
+    }
+
     public static string Format(DateTimeOffset time) =>
         FormattableString.Invariant($"{time.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC");
 

@@ -1,3 +1,5 @@
+using System.IO.Compression;
+using System.Text;
 using static System.Buffers.Binary.BinaryPrimitives;
 
 namespace Holdfast.Protection.Databases.Binlogs;
@@ -16,8 +18,10 @@ internal sealed class BinlogScanner(long start, Action<BinlogTransaction> onTran
     private const int EndOffset = 13;
     private const int ChecksumBytes = 4;
 
-    // Only the beginning of an event is kept. That is enough for a GTID or a COMMIT.
-    private readonly byte[] _event = new byte[8192];
+    // Only the beginning of an event is kept. That is enough for a GTID, a COMMIT or the object of a statement.
+    private const int KeptBytes = 8192;
+
+    private readonly byte[] _event = new byte[KeptBytes];
     private long _eventStart = Math.Max(start, MagicBytes);
     private long _position = start;
     private BinlogTransaction? _open;
@@ -29,7 +33,10 @@ internal sealed class BinlogScanner(long start, Action<BinlogTransaction> onTran
         Query = 2,
         Stop = 3,
         Rotate = 4,
+        FormatDescription = 15,
         Xid = 16,
+        ExecuteLoadQuery = 18,
+        TableMap = 19,
         MySqlGtid = 33,
         MySqlAnonymousGtid = 34,
         XaPrepare = 38,
@@ -47,6 +54,17 @@ internal sealed class BinlogScanner(long start, Action<BinlogTransaction> onTran
 
     /// <summary>Gets whether it has stopped at bytes that are no event.</summary>
     public bool IsDamaged { get; private set; }
+
+    /// <summary>Gets or sets what the file's first event says. A scan that begins after it can be told.</summary>
+    public (uint Server, bool HasChecksums) Origin { get; set; }
+
+    /// <summary>Gets what receives each statement's default database and the beginning of its text.</summary>
+    public Action<string, string>? OnStatement { get; init; }
+
+    /// <summary>Gets what receives the tables of row events, as DATABASE.TABLE.</summary>
+    public Action<string>? OnTable { get; init; }
+
+    private uint Server => ReadUInt32LittleEndian(_event.AsSpan(ServerOffset));
 
     private uint Length => ReadUInt32LittleEndian(_event.AsSpan(LengthOffset));
 
@@ -92,6 +110,15 @@ internal sealed class BinlogScanner(long start, Action<BinlogTransaction> onTran
             var small => small,
         };
 
+    // One byte has the size of the length that follows it. The rest is zlib, and may be cut off.
+    private static byte[] Inflate(ReadOnlySpan<byte> text)
+    {
+        var start = text.IsEmpty ? 0 : Math.Min(text.Length, 1 + (text[0] & 7));
+        using var stream = new ZLibStream(new MemoryStream(text[start..].ToArray()), CompressionMode.Decompress);
+        var result = new byte[KeptBytes];
+        return result[..stream.ReadAtLeast(result, result.Length, throwOnEndOfStream: false)];
+    }
+
     private void OnEvent(EventType type, ReadOnlySpan<byte> body)
     {
         var time = DateTimeOffset.FromUnixTimeSeconds(ReadUInt32LittleEndian(_event));
@@ -100,8 +127,7 @@ internal sealed class BinlogScanner(long start, Action<BinlogTransaction> onTran
         {
             // The body has the sequence number (8 bytes), the domain (4) and flags, of which bit 0 is FL_STANDALONE.
             case EventType.MariaDbGtid when body.Length >= 13:
-                var server = ReadUInt32LittleEndian(_event.AsSpan(ServerOffset));
-                var source = $"{ReadUInt32LittleEndian(body[8..])}-{server}-";
+                var source = $"{ReadUInt32LittleEndian(body[8..])}-{Server}-";
                 Begin(new(source, ReadUInt64LittleEndian(body)), time, isExact: false, (body[12] & 1) != 0);
                 break;
             // Flags (1), UUID (16), number (8), logical clock (17), and the commit time in microseconds (55 bits).
@@ -124,7 +150,21 @@ internal sealed class BinlogScanner(long start, Action<BinlogTransaction> onTran
                 Begin(null, time, isExact: false, isOneStatement: true);
                 break;
             case EventType.Query or EventType.CompressedQuery when body.Length >= 13:
+                Report(type, body);
                 OnQuery(body, time);
+                break;
+            case EventType.ExecuteLoadQuery when body.Length >= 13:
+                Report(type, body);
+                break;
+            // It ends with the checksum algorithm, and room for a checksum.
+            case EventType.FormatDescription when body.Length > ChecksumBytes:
+                Origin = (Server, body[^(ChecksumBytes + 1)] == 1);
+                break;
+            // Table ID (6 bytes), flags (2), and the database and the table, each between its length and a zero.
+            case EventType.TableMap when OnTable is not null && body.Length > 10 && body.Length > 10 + body[8]:
+                var table = body[(11 + body[8])..];
+                table = table[..Math.Min(table.Length, body[10 + body[8]])];
+                OnTable($"{Encoding.UTF8.GetString(body.Slice(9, body[8]))}.{Encoding.UTF8.GetString(table)}");
                 break;
             case EventType.Xid or EventType.XaPrepare or EventType.TransactionPayload:
                 End(_position);
@@ -152,10 +192,24 @@ internal sealed class BinlogScanner(long start, Action<BinlogTransaction> onTran
             End(_position);
     }
 
+    private void Report(EventType type, ReadOnlySpan<byte> body)
+    {
+        var schema = (type == EventType.ExecuteLoadQuery ? 26 : 13) + ReadUInt16LittleEndian(body[11..]);
+        if (OnStatement is null || body.Length <= schema + body[8])
+            return;
+        var text = body[(schema + body[8] + 1)..];
+        if (text.Length >= ChecksumBytes && Length <= KeptBytes && Origin.HasChecksums)
+            text = text[..^ChecksumBytes];
+        OnStatement(
+            Encoding.UTF8.GetString(body.Slice(schema, body[8])),
+            Encoding.UTF8.GetString(type == EventType.CompressedQuery ? Inflate(text) : text)
+        );
+    }
+
     private void Begin(Gtid? gtid, DateTimeOffset time, bool isExact, bool isOneStatement)
     {
         End(_eventStart);
-        (_open, _isOneStatement) = (new(_eventStart, 0, gtid, time, isExact), isOneStatement);
+        (_open, _isOneStatement) = (new(_eventStart, 0, gtid, time, isExact) { Server = Server }, isOneStatement);
     }
 
     private void End(long offset)

@@ -2,16 +2,12 @@ using Holdfast.Vault.Blobs;
 
 namespace Holdfast.Protection.Databases.Binlogs;
 
-/// <summary>Reads stored ranges: to find a GTID, or to write the files that a restore replays.</summary>
+/// <summary>Reads stored ranges: to find a GTID, or to write the relay logs that a restore replays.</summary>
 internal sealed class BinlogStaging(IBlobSource source, DatabaseRestoreMeter? meter)
 {
     private const int ReadsAhead = 16;
 
-    /// <summary>Gets the written files in order, each with the position at which it ends.</summary>
-    public List<(string Path, BinlogPosition End)> Files { get; } = [];
-
-    /// <summary>Gets the last transaction in those files.</summary>
-    public BinlogTransaction? Last { get; private set; }
+    private readonly List<(string Name, string Path)> _files = [];
 
     /// <summary>The end of each transaction with a GTID. A restored or reset server may have used it again.</summary>
     public async Task<HashSet<BinlogPosition>> FindAsync(BinlogChain chain, Gtid gtid, CancellationToken token)
@@ -21,7 +17,7 @@ internal sealed class BinlogStaging(IBlobSource source, DatabaseRestoreMeter? me
             var stored in chain.Ranges.Where(each => BinlogFacts.GtidsOf(each.Entry).Any(range => range.Contains(gtid)))
         )
         {
-            await ScanAsync(stored, Stream.Null, Check, token);
+            await ScanAsync(stored, new(stored.Range.Start.Offset, Check), Stream.Null, token);
 
             void Check(BinlogTransaction transaction)
             {
@@ -33,63 +29,91 @@ internal sealed class BinlogStaging(IBlobSource source, DatabaseRestoreMeter? me
         return ends;
     }
 
-    /// <summary>Writes the plan's files, and cuts the last one off before the first unwanted transaction.</summary>
+    /// <summary>Writes the plan's files and their index, and cuts them off after the last wanted transaction.</summary>
     public async Task WriteAsync(
         BinlogRestorePlan plan,
         DateTimeOffset? time,
+        ReplaySelection selection,
         string directory,
-        FileOwner owner,
         CancellationToken token
     )
     {
-        foreach (var ranges in plan.Path.GroupBy(stored => stored.Range.Start.Id))
+        var (owner, relay) = (FileOwner.Of(directory), Path.Combine(directory, LogApplier.RelayName));
+        foreach (var ranges in plan.Path.GroupBy(one => one.Range.Start.Id).TakeWhile(_ => !selection.IsComplete))
         {
             // Names in a snapshot are not trusted as paths.
-            var path = Path.Combine(directory, $"binlog.{Files.Count + 1:D6}");
+            var (current, path) = (ranges.First(), $"{relay}.{_files.Count + 1:D6}");
             await using var file = new FileStream(path, FileMode.CreateNew, FileAccess.Write);
             owner.Take(path);
-            long? cut = null;
-            foreach (var stored in ranges.TakeWhile(_ => cut is null))
+            _files.Add((current.Range.Start.File, path));
+            var reader = new TransactionReader(current.Range.Start.File, selection.NeedsTables, transaction =>
+                selection.Add(transaction, plan.Wants(current, transaction.Logged, time))
+            );
+            foreach (var stored in ranges.TakeWhile(_ => !selection.IsComplete))
             {
-                file.Position = stored.Range.Start.Offset;
-                await ScanAsync(stored, file, Check, token);
+                (current, file.Position) = (stored, stored.Range.Start.Offset);
+                await ScanAsync(stored, reader.ScannerAt(file.Position), file, token);
                 meter?.Add(stored.Range.To - stored.Range.Start.Offset);
-
-                void Check(BinlogTransaction transaction)
-                {
-                    if (cut is null && IsWanted(stored, transaction))
-                        Last = transaction;
-                    else
-                        cut ??= transaction.Start;
-                }
             }
-
-            file.SetLength(cut ?? file.Length);
-            Files.Add((path, ranges.First().Range.Start with { Offset = file.Length }));
-            if (cut is not null)
-                return;
         }
 
-        bool IsWanted(StoredRange stored, BinlogTransaction transaction)
+        if (selection.Runs is not [.., var (_, last)])
+            return;
+        var paths = _files[..(IndexOf(last.File) + 1)].ConvertAll(file => file.Path);
+        _files[paths.Count..].ForEach(file => File.Delete(file.Path));
+        await using (var file = File.OpenWrite(paths[^1]))
+            file.SetLength(last.Logged.End);
+        RestoreFiles.Write(relay + ".index", string.Join('\n', paths) + "\n", owner);
+    }
+
+    /// <summary>Translates a position in the source's log into one in the relay logs.</summary>
+    public BinlogPosition ToRelay(BinlogPosition position) =>
+        position with
         {
-            if (plan.Stop is { } stop)
-                return stop.Id != stored.Range.Start.Id || transaction.End <= stop.Offset;
-            // A time after the snapshot's own comes from SET TIMESTAMP, and must not end the replay early.
-            var saved = stored.Entry.Snapshot.Time;
-            return time is not { } limit
-                || !transaction.MayFollow(limit)
-                || (transaction.Time > saved && saved <= limit);
+            File = Path.GetFileName(_files[IndexOf(position.File)].Path),
+        };
+
+    /// <summary>Reads the files again for the transactions before and after a relay position.</summary>
+    /// <param name="counts">Whether a transaction can be the previous one.</param>
+    public (StagedTransaction? Previous, StagedTransaction? Next) Around(
+        BinlogPosition relay,
+        Predicate<StagedTransaction> counts
+    )
+    {
+        StagedTransaction? previous = null;
+        StagedTransaction? next = null;
+        var buffer = new byte[64 << 10];
+        var start = (int)Math.Max(0, BinlogPosition.NumberOf(relay.File) - 1);
+        for (var at = start; next is null && at < _files.Count; at++)
+            Read(at);
+        for (var at = Math.Min(start, _files.Count) - 1; previous is null && at >= 0; at--)
+            Read(at);
+        return (previous, next);
+
+        void Read(int index)
+        {
+            if (!File.Exists(_files[index].Path))
+                return;
+            var scanner = new TransactionReader(_files[index].Name, findsTables: true, Check).ScannerAt(0);
+            using var file = File.OpenRead(_files[index].Path);
+            while ((next is null || index < start) && file.Read(buffer) is > 0 and var count)
+                scanner.Feed(buffer.AsSpan(0, count));
+        }
+
+        void Check(StagedTransaction transaction)
+        {
+            if (relay.IsBefore(ToRelay(transaction.End)))
+                next ??= transaction;
+            else if (counts(transaction))
+                previous = transaction;
         }
     }
 
-    private async Task ScanAsync(
-        StoredRange stored,
-        Stream copy,
-        Action<BinlogTransaction> onTransaction,
-        CancellationToken token
-    )
+    private int IndexOf(string name) =>
+        _files.FindLastIndex(file => BinlogPosition.NumberOf(file.Name) == BinlogPosition.NumberOf(name));
+
+    private async Task ScanAsync(StoredRange stored, BinlogScanner scanner, Stream copy, CancellationToken token)
     {
-        var scanner = new BinlogScanner(stored.Range.Start.Offset, onTransaction);
         var blobs = (await stored.ListSlicesAsync(new(source), token)).SelectMany(slice => slice.Content ?? []);
         await foreach (
             var content in ReadAhead.SelectAsync(

@@ -12,6 +12,9 @@ internal readonly record struct BinlogTransaction(
     bool IsTimeExact
 )
 {
+    /// <summary>Gets the ID of the server on which it was first committed.</summary>
+    public uint Server { get; init; }
+
     /// <summary>Whether it may have been committed after a time.</summary>
     public bool MayFollow(DateTimeOffset time) => (IsTimeExact ? Time : Time.AddSeconds(1)) > time;
 }

@@ -75,6 +75,8 @@ internal sealed class LiveServer
         return server;
     }
 
+    public bool Has(string variable) => _variables.ContainsKey(variable);
+
     /// <summary>The end of the last transaction in the binary log.</summary>
     /// <exception cref="HoldfastException"><c>database.incomplete</c></exception>
     public async Task<BinlogPosition> ReadPositionAsync(CancellationToken cancellationToken)

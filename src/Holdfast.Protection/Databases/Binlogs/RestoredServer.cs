@@ -1,8 +1,9 @@
+using System.Collections.Immutable;
 using System.Security.Cryptography;
 
 namespace Holdfast.Protection.Databases.Binlogs;
 
-/// <summary>A MariaDB or MySQL server on restored files, with a private socket and no network.</summary>
+/// <summary>A MariaDB or MySQL server on restored files, in a sandbox with a private socket.</summary>
 internal sealed class RestoredServer(BinlogEngine engine, TemporaryServer server, SqlClient client, string reached)
     : ITemporaryInstance
 {
@@ -11,7 +12,13 @@ internal sealed class RestoredServer(BinlogEngine engine, TemporaryServer server
 
     private const string LargestPacket = "--max-allowed-packet=1G";
     private const string PluginLoadedTwice = "MY-013180"; // Harmless, and usual for the clone plugin.
-    private const int LongestCause = 600;
+    private const string Account = "holdfast_temporary";
+
+    private const string RemoteAccess = $"""
+        select engine from information_schema.engines
+        where engine in ({ReplayRisks.RemoteEngines}) and support in ('YES', 'DEFAULT')
+        union all select name from mysql.func
+        """;
 
     private static readonly TimeSpan StartLimit = TimeSpan.FromHours(1);
 
@@ -27,15 +34,18 @@ internal sealed class RestoredServer(BinlogEngine engine, TemporaryServer server
             .. owner.User == 0 ? ["--user=root"] : (string[])[],
         ];
 
-    /// <exception cref="HoldfastException"><c>database.recovery-failed</c></exception>
+    /// <param name="replay">The directory with the data and the relay logs, and the options to apply them.</param>
+    /// <exception cref="HoldfastException"><c>database.recovery-failed</c>, <c>database.not-isolated</c></exception>
     public static async Task<RestoredServer> StartAsync(
         BinlogEngine engine,
-        string data,
-        string reached,
+        RestoredDatabase restored,
+        (string Directory, string[] Options)? replay,
         CancellationToken token
     )
     {
+        var data = restored.Folder;
         var (owner, name, time) = (FileOwner.Of(data), engine.Options.Name, engine.Options.Time);
+        var sandbox = await ServerSandbox.TryCreateAsync(engine.Options.Unshare, token);
         // Without grant tables, a server hides its events and refuses GRANT. The prefix satisfies password validators.
         var password = "AAAaaa---" + RandomNumberGenerator.GetHexString(40);
         var server = TemporaryServer.Start($"holdfast-{engine.Name}-", owner, Start);
@@ -48,34 +58,56 @@ internal sealed class RestoredServer(BinlogEngine engine, TemporaryServer server
                 Variables = site.Variables.Add("MYSQL_PWD", password),
             },
             engine.PathOf(engine.Programs.Client),
-            [
-                "--no-defaults",
-                "--host=localhost",
-                "--protocol=socket",
-                "--socket=" + socket,
-                "--user=" + engine.TemporaryUser,
-            ]
+            ["--no-defaults", "--host=localhost", "--protocol=socket", "--socket=" + socket, "--user=" + Account]
         );
         await server.UntilReadyAsync(AnswersAsync, StartLimit, time, lines => NotStarted(CauseIn(lines)), token);
-        return new(engine, server, client, reached);
+        if (
+            sandbox is null
+            && replay is not null
+            && await client.TryQueryAsync(RemoteAccess, token) is not ([], _) and var found
+        )
+        {
+            await server.DisposeAsync();
+            throw NotIsolated(name, found.Rows?[0][0] ?? found.Error);
+        }
+
+        return new(engine, server, client, restored.ReachedPoint ?? "");
 
         GuardedServer Start(string folder)
         {
-            RestoreFiles.Write($"{folder}/init.sql", engine.CreateAccount(password) + "\n", owner);
+            var account = $"""
+                drop user if exists {Account}@localhost;
+                create user {Account}@localhost identified by '{password}';
+                grant all on *.* to {Account}@localhost with grant option;
+                """;
+            RestoreFiles.Write($"{folder}/init.sql", account + "\n", owner);
             string[] arguments =
             [
                 .. Arguments(data, owner),
                 .. engine.Isolation,
                 .. engine.TemporaryOptions,
+                .. replay?.Options ?? [],
+                $"--tmpdir={replay?.Directory ?? folder}",
+                $"--secure-file-priv={replay?.Directory ?? folder}",
                 $"--socket={folder}/socket",
                 $"--pid-file={folder}/pid",
                 $"--init-file={folder}/init.sql",
                 "--skip-log-bin",
-                "--local-infile=1",
+                "--innodb-strict-mode=0", // The source has accepted each statement, perhaps only without it.
                 "--innodb-flush-log-at-trx-commit=0",
                 LargestPacket,
             ];
-            return GuardedServer.Start(owner, "TERM", engine.PathOf(engine.Programs.Server), arguments, time);
+            var program = engine.PathOf(engine.Programs.Server);
+            var zone = SourceSettings.ZoneOf(restored.Base.Facts, restored.Target.Replay);
+            var confined = new DatabaseSite(owner)
+            {
+                Sandbox = sandbox?.For(program, [replay?.Directory ?? data, folder]),
+                Variables = ImmutableDictionary<string, string?>.Empty.Add(
+                    "TZ",
+                    zone ?? Environment.GetEnvironmentVariable("TZ")
+                ),
+            };
+            return GuardedServer.Start(confined, "TERM", program, arguments, time);
         }
 
         async Task<bool> AnswersAsync()
@@ -96,48 +128,18 @@ internal sealed class RestoredServer(BinlogEngine engine, TemporaryServer server
             );
     }
 
-    /// <summary>Replays the files in one session, so that temporary tables last from one to the next.</summary>
+    /// <summary>Removes its account, and shuts it down cleanly. Only that makes the replayed commits durable.</summary>
     /// <exception cref="HoldfastException"><c>database.replay-failed</c></exception>
-    public async Task ReplayAsync(List<string> files, long offset, CancellationToken token)
+    public async Task StopAsync(string? statements, CancellationToken cancellationToken)
     {
-        string[] arguments =
-        [
-            "--no-defaults",
-            .. engine.BinlogOptions,
-            "--verify-binlog-checksum",
-            "--local-load=" + Path.GetDirectoryName(files[0]),
-            $"--start-position={offset}",
-            .. files,
-        ];
-        using var decoder = DatabaseProgram.Start(client.Site, engine.PathOf(engine.Programs.Binlog), arguments);
-        var decoderError = decoder.StandardError.ReadToEndAsync(token);
-        var (exit, error) = await DatabaseProgram.FeedAsync(
-            client.Site,
-            client.Program,
-            [
-                .. client.Login,
-                "--binary-mode",
-                engine.CommentsOption,
-                "--local-infile=1",
-                "--skip-reconnect",
-                LargestPacket,
-            ],
-            input => decoder.StandardOutput.BaseStream.CopyToAsync(input, token),
-            token
-        );
-        if (exit != 0)
-            throw ReplayFailed(error);
-        await decoder.WaitForExitAsync(token);
-        if (decoder.ExitCode != 0)
-            throw ReplayFailed(DatabaseProgram.LastLines(await decoderError));
-    }
-
-    /// <summary>Shuts it down cleanly. Only that makes the replayed commits durable.</summary>
-    /// <exception cref="HoldfastException"><c>database.replay-failed</c></exception>
-    public async Task StopAsync(CancellationToken cancellationToken)
-    {
+        await client.QueryAsync($"{statements} drop user {Account}@localhost", cancellationToken);
         if (await server.StopAsync(cancellationToken) is not 0 and var exit)
-            throw ReplayFailed($"the temporary server exited with {exit}.");
+            throw new HoldfastException(
+                ErrorKind.Conflict,
+                "database.replay-failed",
+                $"The temporary server for '{client.Name}' did not shut down cleanly: it exited with {exit}.",
+                "Nothing was restored. Check the free space and retry."
+            );
     }
 
     public Task DumpAsync(DatabaseDumpRequest request, CancellationToken cancellationToken)
@@ -154,11 +156,10 @@ internal sealed class RestoredServer(BinlogEngine engine, TemporaryServer server
             .. client.Login,
             .. engine.DumpOptions,
             "--single-transaction",
-            "--routines",
             "--triggers",
             "--hex-blob",
             LargestPacket,
-            request.Tables.Count == 0 ? "--events" : "--skip-events",
+            .. request.Tables.Count == 0 ? ["--routines", "--events"] : (string[])[],
             "--",
             request.Database,
             .. request.Tables,
@@ -211,13 +212,12 @@ internal sealed class RestoredServer(BinlogEngine engine, TemporaryServer server
                 && !line.Contains(PluginLoadedTwice, StringComparison.Ordinal)
             ) ?? DatabaseProgram.LastLines(string.Join('\n', lines));
 
-    // The client prints the failed statement, which can be very long, before its error.
-    private HoldfastException ReplayFailed(string cause) =>
+    private static HoldfastException NotIsolated(string name, string feature) =>
         new(
-            ErrorKind.Conflict,
-            "database.replay-failed",
-            $"The binary log of '{client.Name}' could not be replayed: "
-                + cause[^Math.Min(cause.Length, LongestCause)..],
-            "Nothing was restored. Choose an earlier target, or a base backup from after that statement."
+            ErrorKind.Unavailable,
+            "database.not-isolated",
+            $"The replay of '{name}' could change other servers through {feature}, because this account cannot "
+                + "create namespaces to isolate it.",
+            "Run it as root outside a container, or allow user namespaces."
         );
 }

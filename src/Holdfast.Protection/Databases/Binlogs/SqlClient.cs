@@ -4,6 +4,8 @@ namespace Holdfast.Protection.Databases.Binlogs;
 /// <param name="Login">The first arguments of every client program. They never hold a password.</param>
 internal sealed record SqlClient(string Name, DatabaseSite Site, string Program, IReadOnlyList<string> Login)
 {
+    private string Header { get; init; } = "--skip-column-names";
+
     /// <summary>A string literal that means the same in every SQL mode, provided that it has no backslash.</summary>
     public static string Literal(string text) =>
         $"'{text.Replace(@"\", @"\\", StringComparison.Ordinal).Replace("'", "''", StringComparison.Ordinal)}'";
@@ -21,6 +23,14 @@ internal sealed record SqlClient(string Name, DatabaseSite Site, string Program,
             );
     }
 
+    /// <summary>The only row, by the names of its columns.</summary>
+    /// <inheritdoc cref="QueryAsync"/>
+    public async Task<Dictionary<string, string>> QueryRowAsync(string sql, CancellationToken cancellationToken)
+    {
+        var rows = await (this with { Header = "--column-names" }).QueryAsync(sql, cancellationToken);
+        return rows[0].Zip(rows[1]).ToDictionary();
+    }
+
     /// <summary>The rows, or null and the client's error.</summary>
     public async Task<(List<string[]>? Rows, string Error)> TryQueryAsync(string sql, CancellationToken token)
     {
@@ -29,7 +39,7 @@ internal sealed record SqlClient(string Name, DatabaseSite Site, string Program,
             .. Login,
             "--default-character-set=utf8mb4",
             "--batch",
-            "--skip-column-names",
+            Header,
             "--skip-force",
             "--execute=" + sql,
         ];

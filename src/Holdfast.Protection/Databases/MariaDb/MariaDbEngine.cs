@@ -27,8 +27,7 @@ public sealed class MariaDbEngine(DatabaseOptions options) : BinlogEngine(option
 
     public override string Name => EngineName;
 
-    internal override EnginePrograms Programs { get; } =
-        new("mariadbd", "mariadb", "mariadb-binlog", "mariadb-dump", "mariadb-check");
+    internal override EnginePrograms Programs { get; } = new("mariadbd", "mariadb", "mariadb-dump", "mariadb-check");
 
     internal override string BaseEntry => "backup.mbstream";
 
@@ -37,14 +36,7 @@ public sealed class MariaDbEngine(DatabaseOptions options) : BinlogEngine(option
     internal override string[] Isolation => ["--skip-networking", "--skip-slave-start", "--event-scheduler=OFF"];
 
     // Without symbolic links, a replayed DATA DIRECTORY clause cannot write into the source's directory.
-    internal override string[] TemporaryOptions => ["--skip-symbolic-links", "--innodb-strict-mode=0"];
-
-    // Only a role's administrator can replay a GRANT of that role, and that is usually root.
-    internal override string TemporaryUser => "root";
-
-    internal override string[] BinlogOptions => ["--loose-skip-gtid-strict-mode", "--skip-annotate-row-events"];
-
-    internal override string CommentsOption => "--comments";
+    internal override string[] TemporaryOptions => ["--skip-symbolic-links"];
 
     internal override string[] DumpOptions => [];
 
@@ -52,16 +44,17 @@ public sealed class MariaDbEngine(DatabaseOptions options) : BinlogEngine(option
 
     internal override string PositionQuery(string version) => "show master status";
 
-    // The original row is put back, so the password and the privileges exist only in the server's memory.
-    internal override string CreateAccount(string password) =>
-        $"""
-            set @original = (select priv from mysql.global_priv where user = 'root' and host = 'localhost');
-            create user if not exists root@localhost identified by '{password}-';
-            alter user root@localhost identified by '{password}' require none account unlock;
-            grant all on *.* to root@localhost with grant option;
-            delete from mysql.global_priv where user = 'root' and host = 'localhost' and @original is null;
-            update mysql.global_priv set priv = @original where user = 'root' and host = 'localhost';
-            """;
+    // By default, a replayed CREATE TABLE replaces a table. A DROP TABLE is logged with its unknown tables (1051).
+    internal override string[] ApplierOptions(string directory) =>
+        [
+            $"--relay-log={directory}/{LogApplier.RelayName}",
+            $"--master-info-file={directory}/master.info",
+            $"--relay-log-info-file={directory}/relay-log.info",
+            "--slave-ddl-exec-mode=STRICT",
+            "--slave-skip-errors=1051",
+        ];
+
+    internal override LogApplier ApplierOf(SqlClient client) => new MariaDbApplier(client);
 
     internal override string? FinalStatements(bool isCopy) => null;
 

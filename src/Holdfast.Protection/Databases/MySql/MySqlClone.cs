@@ -30,7 +30,13 @@ internal sealed class MySqlClone(DatabaseScratch scratch) : IDisposable
         await RequireInnoDbAsync(client, token);
         if (server["clone_buffer_size"] == "")
         {
-            await client.QueryAsync($"install plugin clone soname '{Library}'", token);
+            if (await client.TryQueryAsync($"install plugin clone soname '{Library}'", token) is (null, var cause))
+                throw new HoldfastException(
+                    ErrorKind.Unavailable,
+                    "database.refused",
+                    $"Base backups of '{client.Name}' need the clone plugin, which cannot be installed: {cause}",
+                    $"Add plugin_load_add={Library} to the server's options, and restart it."
+                );
             warnings.Add("The clone plugin was installed in the server, because base backups need it.");
         }
 

@@ -12,8 +12,7 @@ public sealed class MySqlEngine(DatabaseOptions options) : BinlogEngine(options)
 
     public override string Name => EngineName;
 
-    internal override EnginePrograms Programs { get; } =
-        new("mysqld", "mysql", "mysqlbinlog", "mysqldump", "mysqlcheck");
+    internal override EnginePrograms Programs { get; } = new("mysqld", "mysql", "mysqldump", "mysqlcheck");
 
     internal override string BaseEntry => "data";
 
@@ -32,19 +31,7 @@ public sealed class MySqlEngine(DatabaseOptions options) : BinlogEngine(options)
 
     // This GTID mode replays transactions both with and without a GTID.
     internal override string[] TemporaryOptions =>
-        [
-            "--gtid-mode=OFF_PERMISSIVE",
-            "--enforce-gtid-consistency=OFF",
-            "--plugin-load-add=" + MySqlClone.Library,
-            "--secure-file-priv=NULL",
-        ];
-
-    internal override string TemporaryUser => "holdfast_temporary";
-
-    internal override string[] BinlogOptions => [];
-
-    // The client would send mysqlbinlog's comments as statements, which MySQL refuses within CREATE TABLE ... SELECT.
-    internal override string CommentsOption => "--skip-comments";
+        ["--gtid-mode=OFF_PERMISSIVE", "--enforce-gtid-consistency=OFF", "--plugin-load-add=" + MySqlClone.Library];
 
     // Otherwise the dump could not be loaded into a server that has executed any of its GTIDs.
     internal override string[] DumpOptions => ["--set-gtid-purged=OFF"];
@@ -56,17 +43,15 @@ public sealed class MySqlEngine(DatabaseOptions options) : BinlogEngine(options)
             ? "show master status"
             : "show binary log status";
 
-    internal override string CreateAccount(string password) =>
-        $"""
-            drop user if exists {TemporaryUser}@localhost;
-            create user {TemporaryUser}@localhost identified by '{password}';
-            grant all on *.* to {TemporaryUser}@localhost with grant option;
-            """;
+    // With one worker, everything before a failed transaction is applied, and nothing after it.
+    internal override string[] ApplierOptions(string directory) =>
+        [$"--relay-log={directory}/relay", "--replica-parallel-workers=1"];
+
+    internal override LogApplier ApplierOf(SqlClient client) => new MySqlApplier(client);
 
     // A clone has the source's replication channels, and MySQL runs events by default.
     internal override string FinalStatements(bool isCopy) =>
-        (isCopy ? "reset replica all; set persist_only event_scheduler = OFF; " : "")
-        + $"drop user {TemporaryUser}@localhost";
+        isCopy ? "reset replica all; set persist_only event_scheduler = OFF;" : "";
 
     internal override async Task<BackupResult> CopyAsync(
         LiveServer server,

@@ -66,6 +66,7 @@ internal sealed class PostgresRestore(PostgresOptions options, DatabaseRestoreRe
 
         if (request.Deferred is null) await layout.CommitAsync(cancellationToken);
         else await layout.WriteControlFileAsync(Output, cancellationToken);
+        restored = restored with { Tablespaces = [.. layout.Tablespaces] };
         return restored with { Settings = settings, Limits = limits, LastRecord = plan.Target is RecoveryTarget.End ? scan.LastRecord : null };
     }
 

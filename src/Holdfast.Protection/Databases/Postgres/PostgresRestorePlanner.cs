@@ -21,6 +21,13 @@ public static class PostgresRestorePlanner
                 "PostgreSQL has no GTIDs.", "Use --target-time, --target-lsn or --target-xid.");
         }
 
+        if (!target.Replay.IsEmpty)
+        {
+            throw new HoldfastException(ErrorKind.Invalid, "database.target-unsupported",
+                "PostgreSQL's recovery can neither skip changes nor take server options.",
+                "Omit --skip-gtid, --skip-table and --server-option.");
+        }
+
         if (chain.Bases.Count == 0) throw new HoldfastException(ErrorKind.NotFound, "database.no-base", "The vault has WAL for this database, but no base backup.", "Take one: holdfast database backup");
         var candidates = chain.Bases.Where(each => baseId is null || each.Snapshot.Snapshot.Id.StartsWith(baseId, StringComparison.Ordinal)).ToList();
         if (candidates.Count == 0) throw new HoldfastException(ErrorKind.NotFound, "database.no-base", $"No base backup of this database has an id that begins with '{baseId}'.", "List the backups: holdfast database list");

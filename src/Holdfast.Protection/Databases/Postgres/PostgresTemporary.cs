@@ -24,11 +24,17 @@ internal sealed class PostgresTemporary : ITemporaryInstance
         var programs = PostgresPrograms.Find(PostgresPrograms.MajorOf(restored.Folder), options.Programs);
         var owner = FileOwner.Of(restored.Folder);
         var settings = Settings(restored);
+        // Without a sandbox, the settings suffice: recovery runs no SQL, and new tablespaces have been checked.
+        var sandbox = await ServerSandbox.TryCreateAsync(ServerSandbox.DefaultUnshare, cancellationToken);
         var server = TemporaryServer.Start("holdfast-pg-", owner, folder =>
         {
             WriteConfiguration(restored.Folder, folder, settings, owner);
+            var program = Path.Combine(programs, "postgres");
+            string[] writable = [restored.Folder, folder, .. restored.Tablespaces.Where(Directory.Exists)];
+            var site = new DatabaseSite(owner) { Sandbox = sandbox?.For(program, writable) };
+            string[] arguments = ["-D", restored.Folder, "-c", $"config_file={folder}/postgresql.conf"];
             // SIGINT: without waiting for clients, but cleanly.
-            return GuardedServer.Start(owner, "INT", Path.Combine(programs, "postgres"), ["-D", restored.Folder, "-c", $"config_file={folder}/postgresql.conf"], options.Time);
+            return GuardedServer.Start(site, "INT", program, arguments, options.Time);
         });
         var instance = new PostgresTemporary(options, programs, PostgresBase.Of(restored.Base).Role, owner, server);
         await server.UntilReadyAsync(() => instance.TryAskAsync(cancellationToken), options.RecoveryLimit, options.Time, instance.Failed, cancellationToken);

@@ -20,6 +20,7 @@ internal sealed class RestoreLayout(
     private readonly List<(string Path, BlobId Tree, string Target)> _trees = [];
     private readonly List<(string Id, string Location)> _map = [];
     private readonly HashSet<string> _mapped = [];
+    private readonly List<string> _created = [];
 
     public FileOwner Owner { get; private set; }
 
@@ -27,6 +28,9 @@ internal sealed class RestoreLayout(
     public Dictionary<string, string> SkippedLinks { get; } = [];
 
     public IEnumerable<string> Targets => _trees.Select(tree => tree.Target);
+
+    /// <summary>Gets the directories of the backup's tablespaces, and of those that recovery creates.</summary>
+    public IEnumerable<string> Tablespaces => Targets.Where(target => target != folder).Concat(_created);
 
     /// <summary>Validates the layout without writing anything.</summary>
     /// <returns>The size of the files.</returns>
@@ -65,7 +69,11 @@ internal sealed class RestoreLayout(
     public void RequireSafe(string location)
     {
         if ((request.ReplaceSource || MappingOf(location)?.TrimEnd('/') == location) && RestoreFiles.IsEmpty(location))
+        {
+            _created.Add(location);
             return;
+        }
+
         throw new HoldfastException(
             ErrorKind.Conflict,
             "database.tablespace-in-wal",

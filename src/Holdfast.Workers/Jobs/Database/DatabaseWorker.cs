@@ -165,7 +165,9 @@ internal sealed class DatabaseWorker(TimeProvider time) : SnapshotWorker<Databas
 
         foreach (var warning in DatabaseTexts.Warnings(result))
             talk.Log("warning: " + warning);
+        var risks = result.ReplayRisks;
         var problem = result.ArchiveProblem is null ? "" : "; " + result.ArchiveProblem.TrimEnd('.');
+        problem += string.Concat(risks.Select(risk => ". " + risk.TrimEnd('.')));
         var (facts, counts) = (result.Saved.Facts, result.Counts);
         return new WorkerMessage.Result(
             Completed: true,
@@ -179,6 +181,9 @@ internal sealed class DatabaseWorker(TimeProvider time) : SnapshotWorker<Databas
                 .Add("milliseconds", (long)time.GetElapsedTime(begun).TotalMilliseconds)
                 .AddRange(
                     result.ArchiveProblem is null ? [] : [KeyValuePair.Create(DatabaseJob.ArchiveFailingFigure, 1L)]
+                )
+                .AddRange(
+                    risks.Count == 0 ? [] : [KeyValuePair.Create(DatabaseJob.ReplayRisksFigure, (long)risks.Count)]
                 )
         );
     }

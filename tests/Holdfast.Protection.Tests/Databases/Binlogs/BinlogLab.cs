@@ -17,8 +17,18 @@ internal sealed class BinlogLab(string engine, VaultRepository vault) : IAsyncDi
 
     public DatabaseRehearsal Rehearsal => new(DatabaseEngines.Create(engine, Options), vault, TimeProvider.System);
 
+    public bool HasNamespaces { get; set; } = true;
+
+    /// <summary>Gets the warnings of the last restore.</summary>
+    public IReadOnlyList<string> Warnings { get; private set; } = [];
+
     private DatabaseOptions Options =>
-        new() { Name = "shop", Programs = engine == "mysql" ? MySqlFactAttribute.Programs : null };
+        new()
+        {
+            Name = "shop",
+            Programs = engine == "mysql" ? MySqlFactAttribute.Programs : null,
+            Unshare = HasNamespaces ? ServerSandbox.DefaultUnshare : "false",
+        };
 
     public static async Task<BinlogLab> CreateAsync(string engine)
     {
@@ -100,7 +110,7 @@ internal sealed class BinlogLab(string engine, VaultRepository vault) : IAsyncDi
             Base = from,
             ReplaceSource = replace,
         };
-        await DatabaseEngines.Create(engine, Options).RestoreAsync(request, default);
+        Warnings = (await DatabaseEngines.Create(engine, Options).RestoreAsync(request, default)).Warnings;
         return server;
     }
 

@@ -11,6 +11,9 @@ internal sealed class BinlogServer(string engine, string data) : IDisposable
 
     public string Socket => data + ".sock";
 
+    /// <summary>Gets or sets the zone that the server calls SYSTEM.</summary>
+    public string Zone { get; set; } = "UTC";
+
     public bool IsMySql => engine == "mysql";
 
     private string Program => IsMySql ? $"{MySqlFactAttribute.Programs}/mysqld" : "/usr/sbin/mariadbd";
@@ -47,7 +50,12 @@ internal sealed class BinlogServer(string engine, string data) : IDisposable
             "--sync-binlog=1",
             .. options,
         ];
-        var process = _process = TestProcess.Start(new ProcessStartInfo(Program, arguments) { WorkingDirectory = "/" });
+        var start = new ProcessStartInfo(Program, arguments)
+        {
+            WorkingDirectory = "/",
+            Environment = { ["TZ"] = Zone },
+        };
+        var process = _process = TestProcess.Start(start);
         Wait.Until(
             () =>
                 process.HasExited
@@ -59,6 +67,25 @@ internal sealed class BinlogServer(string engine, string data) : IDisposable
     }
 
     public string Ask(string sql) => PostgresServer.Run(Client, ArgumentsOf(sql)).Trim();
+
+    /// <summary>Runs statements that may fail, in one session.</summary>
+    public void Try(string sql)
+    {
+        File.WriteAllText(data + ".sql", sql);
+        TestProcess.Run(Client, ["--no-defaults", "--force", .. ArgumentsOf($"source {data}.sql")[1..]]);
+    }
+
+    /// <summary>The data and definitions of the database shop.</summary>
+    public string Dump() =>
+        PostgresServer.Run(
+            IsMySql ? Client + "dump" : "mariadb-dump",
+            [
+                .. ArgumentsOf("")[..3],
+                .. IsMySql ? ["--set-gtid-purged=OFF"] : (string[])[],
+                .. (string[])
+                    ["--compact", "--routines", "--events", "--skip-extended-insert", "--order-by-primary", "shop"],
+            ]
+        );
 
     public string LastGtid() =>
         IsMySql ? Ask("select regexp_replace(@@gtid_executed, ':1-', ':')") : Ask("select @@gtid_binlog_pos");

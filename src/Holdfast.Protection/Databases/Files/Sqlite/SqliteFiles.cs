@@ -38,11 +38,13 @@ internal static class SqliteFiles
     public static bool IsActiveSidecar(Descriptor file)
     {
         Span<byte> start = stackalloc byte[8];
-        return start[..file.Read(start, 0)]
-            is [0x37, 0x7F, 0x06, 0x82 or 0x83, ..]
-                or [0x18, 0xE2, 0x2D, 0x00, ..]
-                or [0xD9, 0xD5, 0x05, 0xF9, 0x20, 0xA1, 0x63, 0xD7];
+        start = start[..file.Read(start, 0)];
+        return IsActiveLog(start) || start is [0x18, 0xE2, 0x2D, 0x00, ..];
     }
+
+    /// <summary>Whether content begins as a WAL or as a rollback journal that is in effect.</summary>
+    public static bool IsActiveLog(ReadOnlySpan<byte> start) =>
+        start is [0x37, 0x7F, 0x06, 0x82 or 0x83, ..] or [0xD9, 0xD5, 0x05, 0xF9, 0x20, 0xA1, 0x63, 0xD7, ..];
 
     /// <summary>Whether a file beside a database is SQLite's, or is gone. Its name does not prove that.</summary>
     public static bool IsSidecar(LinuxPath path)

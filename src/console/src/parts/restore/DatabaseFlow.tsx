@@ -91,6 +91,7 @@ export function DatabaseFlow({ vault, name }: { vault: string; name: string }) {
             paths: [],
             database: { name, id: database.id, ...target },
             hasWal: engineOf(database.engine)?.hasInstantRestore,
+            hasBinaryLog: engineOf(database.engine)?.usesBinaryLog,
           }
         }
       />

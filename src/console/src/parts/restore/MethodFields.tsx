@@ -1,4 +1,4 @@
-import { Autocomplete, Checkbox, NativeSelect, Radio, Stack, TextInput } from '@mantine/core';
+import { Autocomplete, Checkbox, NativeSelect, Radio, Stack, Textarea, TextInput } from '@mantine/core';
 import { InsideOptionsForm } from '../InsideOptionsForm';
 import type { Draft, FieldsProps } from './draft';
 import { FileBrowser } from './FileBrowser';
@@ -118,6 +118,28 @@ export function MethodFields({ backup, draft, set }: FieldsProps) {
             }
           />
         </Radio.Group>
+      )}
+      {backup.hasBinaryLog && (
+        <details>
+          <summary>Replay options</summary>
+          <Stack my="xs">
+            <Textarea
+              label="Transactions to skip"
+              description="One GTID on each line. A failed restore names it."
+              {...text('skipGtids')}
+            />
+            <Textarea
+              label="Tables to skip"
+              description="One DATABASE.TABLE on each line. They stay as they are in the base backup."
+              {...text('skipTables')}
+            />
+            <Textarea
+              label="Server options"
+              description="One NAME=VALUE on each line, such as timezone=Europe/Berlin."
+              {...text('serverOptions')}
+            />
+          </Stack>
+        </details>
       )}
       {backup.hasWal && (
         <details>

@@ -16,6 +16,7 @@ export interface Backup {
   volumes?: string[];
   database?: DatabaseWanted;
   hasWal?: boolean;
+  hasBinaryLog?: boolean;
   isWindows?: boolean;
 }
 
@@ -66,6 +67,10 @@ export interface Draft extends RecoveryDraft {
   earlierServer: boolean;
   only: string;
   tables: string;
+  /** These three have one entry on each line. */
+  skipGtids: string;
+  skipTables: string;
+  serverOptions: string;
   /** The options of the volume scenario. */
   options: Record<string, string>;
 }
@@ -91,6 +96,9 @@ export function defaultDraft(backup: Backup): Draft {
     earlierServer: false,
     only: '',
     tables: '',
+    skipGtids: '',
+    skipTables: '',
+    serverOptions: '',
     options: { volume: volumes.length > 1 ? role : (volumes[0] ?? '') },
   };
 }
@@ -127,14 +135,24 @@ export function problemOf(backup: Backup, draft: Draft): string | null {
   return /^\/+[^/]/.test(target) ? null : 'The target must be an absolute path other than /.';
 }
 
-export function databaseOf(database: DatabaseWanted, draft: Draft): DatabaseWanted {
-  const wanted = { ...database, timeline: draft.timeline ? Number(draft.timeline) : undefined };
-  if (draft.method !== 'dump') return { ...wanted, replaceSource: draft.replaceSource };
-  const tables = draft.tables
-    .split(',')
-    .map((table) => table.trim())
+function listOf(text: string, separator: string): string[] | undefined {
+  const entries = text
+    .split(separator)
+    .map((entry) => entry.trim())
     .filter(Boolean);
-  return { ...wanted, only: draft.only.trim(), tables: tables.length > 0 ? tables : undefined };
+  return entries.length > 0 ? entries : undefined;
+}
+
+export function databaseOf(database: DatabaseWanted, draft: Draft): DatabaseWanted {
+  const wanted = {
+    ...database,
+    timeline: draft.timeline ? Number(draft.timeline) : undefined,
+    skipGtids: listOf(draft.skipGtids, '\n'),
+    skipTables: listOf(draft.skipTables, '\n'),
+    serverOptions: listOf(draft.serverOptions, '\n'),
+  };
+  if (draft.method !== 'dump') return { ...wanted, replaceSource: draft.replaceSource };
+  return { ...wanted, only: draft.only.trim(), tables: listOf(draft.tables, ',') };
 }
 
 /** The deepest directory that contains all of a snapshot's paths. */

@@ -98,6 +98,17 @@ test('a dump never replaces the source', () => {
   expect(databaseOf({ name: 'shop' }, draft)).toEqual({ name: 'shop', only: 'app', tables: ['a', 'b'] });
 });
 
+test('replay options have one entry on each line', () => {
+  const draft = draftOf(database, { skipGtids: '0-1-7\n 0-1-9 \n', serverOptions: 'old_mode=A,B' });
+
+  expect(databaseOf({ name: 'shop' }, draft)).toEqual({
+    name: 'shop',
+    replaceSource: false,
+    skipGtids: ['0-1-7', '0-1-9'],
+    serverOptions: ['old_mode=A,B'],
+  });
+});
+
 test('a time selects the database that had the name then', () => {
   const both = ['2026-01-01', '2026-02-01'].map((taken) => ({
     name: 'shop',

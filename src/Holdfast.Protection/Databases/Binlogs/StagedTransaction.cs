@@ -1,0 +1,25 @@
+namespace Holdfast.Protection.Databases.Binlogs;
+
+/// <summary>A transaction in a staged log file.</summary>
+/// <param name="File">The name that the source gave the file.</param>
+internal sealed record StagedTransaction(string File, BinlogTransaction Logged)
+{
+    public BinlogPosition Start => new(File, "", Logged.Start);
+
+    public BinlogPosition End => new(File, "", Logged.End);
+
+    /// <summary>Gets how an administrator names it.</summary>
+    public string Id => Logged.Gtid?.ToString() ?? Start.ToString();
+
+    /// <summary>Gets the first tables that it changes, as far as the log names them.</summary>
+    public IReadOnlyList<string> Tables { get; init; } = [];
+
+    /// <summary>Gets whether the source had received it from another server.</summary>
+    public bool IsReplicated { get; init; }
+
+    public EventChange? EventChange { get; init; }
+
+    public override string ToString() =>
+        $"{(Logged.Gtid is null ? "transaction" : "GTID")} {Id} (committed at {BinlogRestorePlan.Format(Logged.Time)}"
+        + $"{(Tables.Count == 0 ? "" : ", changing ")}{ControlCharacters.EscapeLine(string.Join(", ", Tables))})";
+}

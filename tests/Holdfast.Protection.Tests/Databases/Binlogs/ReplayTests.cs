@@ -1,0 +1,133 @@
+using Holdfast.Protection.Databases;
+
+namespace Holdfast.Protection.Tests.Databases.Binlogs;
+
+[Tier(Tier.Integration), Area(Area.MySql)]
+public sealed class ReplayTests
+{
+    private const string Orders = "select group_concat(id order by id) from shop.orders";
+
+    [Fact, Slow]
+    public Task MariaDB_goes_past_a_bad_event() => SkipAsync("mariadb");
+
+    [MySqlFact, Slow]
+    public Task MySQL_goes_past_a_bad_event_without_a_GTID() => SkipAsync("mysql");
+
+    [Fact, Slow]
+    public async Task A_backup_names_what_makes_a_replay_inexact()
+    {
+        await using var lab = await BinlogLab.CreateAsync("mariadb");
+        var server = lab.StartShop();
+        Assert.Empty((await lab.BackUpAsync(server)).Warnings);
+        server.Ask("create table shop.visits (id int) engine = MEMORY; create temporary table shop.work (id int)");
+
+        Assert.Collection(
+            (await lab.BackUpAsync(server)).ReplayRisks,
+            risk => Assert.Contains("shop.visits", risk),
+            risk => Assert.Contains("temporary table", risk)
+        );
+        Assert.Null((await lab.SaveLogAsync(server)).Warning);
+
+        server.Stop().Zone = "Asia/Tokyo";
+        var warning = (await lab.SaveLogAsync(server.Start("--default-week-format=3"))).Warning;
+        Assert.Contains("default_week_format and the time zone changed", warning);
+    }
+
+    [Fact, Slow]
+    public async Task A_restored_replica_has_the_positions_of_its_source()
+    {
+        await using var lab = await BinlogLab.CreateAsync("mariadb");
+        var server = lab.StartShop();
+        server.Ask("set global gtid_slave_pos = '5-7-10,6-8-3'");
+        await lab.BackUpAsync(server);
+        server.Ask($"{Insert(1)}; set server_id = 7, gtid_domain_id = 5, gtid_seq_no = 11; {Insert(2)}");
+        await lab.SaveLogAsync(server);
+        Directory.CreateDirectory($"{lab.Folder}/1/lost+found");
+
+        var copy = (await lab.RestoreAsync(RecoveryTarget.Latest, replace: true)).Start();
+
+        Assert.Equal(("1,2", "5-7-11,6-8-3"), (copy.Ask(Orders), copy.Ask("select @@gtid_slave_pos")));
+        Assert.Equal("", copy.Ask("show slave status"));
+    }
+
+    [MySqlFact, Slow]
+    public async Task A_MySQL_replacement_keeps_only_the_channels_that_find_their_position()
+    {
+        await using var lab = await BinlogLab.CreateAsync("mysql");
+        string[] options = ["--gtid-mode=on", "--enforce-gtid-consistency=on", "--skip-replica-start"];
+        var server = lab.StartShop(options);
+        server.Ask(
+            "change replication source to source_host = '127.0.0.1', source_auto_position = 1 for channel 'ids'; "
+                + "change replication source to source_host = '127.0.0.1' for channel 'files'"
+        );
+        await lab.BackUpAsync(server);
+        server.Ask(Insert(1));
+        await lab.SaveLogAsync(server);
+
+        var copy = (await lab.RestoreAsync(RecoveryTarget.Latest, replace: true)).Start(options);
+
+        Assert.Contains("'files' was removed", Assert.Single(lab.Warnings));
+        Assert.Equal(
+            "ids",
+            copy.Ask("select channel_name from performance_schema.replication_connection_configuration")
+        );
+        Assert.Equal(server.Ask("select @@gtid_executed"), copy.Ask("select @@gtid_executed"));
+    }
+
+    [MySqlFact, Slow]
+    public async Task A_replay_does_not_write_to_a_federated_server()
+    {
+        await using var lab = await BinlogLab.CreateAsync("mysql");
+        var (server, other) = (lab.StartShop("--federated", "--binlog-format=statement"), lab.StartShop());
+        server.Ask(
+            $"create server other foreign data wrapper mysql "
+                + $"options (user 'root', database 'shop', socket '{other.Socket}'); "
+                + "create table shop.far (id int, note text) engine = FEDERATED connection = 'other/orders'"
+        );
+        Assert.Contains((await lab.BackUpAsync(server)).ReplayRisks, risk => risk.Contains("shop.far"));
+        server.Ask($"insert into shop.far values (7, ''); {Insert(1)}");
+        await lab.SaveLogAsync(server);
+        var withEngine = RecoveryTarget.Latest with { Replay = new([], [], ["federated"]) };
+
+        Assert.Equal("database.replay-failed", await BinlogLab.CodeOfAsync(lab.RestoreAsync(withEngine)));
+        lab.HasNamespaces = false;
+        Assert.Equal("database.not-isolated", await BinlogLab.CodeOfAsync(lab.RestoreAsync(withEngine)));
+        var copy = await lab.RestoreAsync(RecoveryTarget.Latest with { Replay = new([], ["shop.far"], []) });
+        Assert.Equal(("1", "7"), (copy.Start().Ask(Orders), other.Ask(Orders)));
+    }
+
+    private static string Insert(int id) => $"insert into shop.orders values ({id}, '')";
+
+    private static async Task SkipAsync(string engine)
+    {
+        await using var lab = await BinlogLab.CreateAsync(engine);
+        var server = lab.StartShop();
+        await lab.BackUpAsync(server);
+        server.Ask("set sql_log_bin = 0; create table shop.t (id int)");
+        server.Ask($"{Insert(1)}; flush binary logs; {Insert(2)}");
+        var (good, position) = (
+            server.LastGtid(),
+            server.Ask($"show {(server.IsMySql ? "binary log" : "master")} status")
+        );
+        server.Ask("insert into shop.t values (1)");
+        var bad = server.IsMySql ? string.Join(':', position.Split('\t')) : server.LastGtid();
+        server.Ask(Insert(3));
+        await lab.SaveLogAsync(server);
+
+        var error = await Assert.ThrowsAsync<HoldfastException>(() => lab.RestoreAsync(RecoveryTarget.Latest));
+        Assert.Contains($"{bad} (committed at 2", error.Message);
+        Assert.Contains($"--skip-gtid {bad} or --skip-table shop.t", error.Hint);
+        Assert.Contains(server.IsMySql ? "shop.orders" : $"--target-gtid {good}", error.Hint);
+        Assert.Equal("database.skip-invalid", await BinlogLab.CodeOfAsync(RestoreAsync(new(["9-9-9"], [], []))));
+
+        foreach (var options in (ReplayOptions[])[new([bad], [], []), new([], ["shop.t"], [])])
+        {
+            using var copy = await RestoreAsync(options);
+            Assert.Equal("1,2,3", copy.Start().Ask(Orders));
+            Assert.Contains(bad, Assert.Single(lab.Warnings));
+        }
+
+        Task<BinlogServer> RestoreAsync(ReplayOptions options) =>
+            lab.RestoreAsync(RecoveryTarget.Latest with { Replay = options });
+    }
+}
