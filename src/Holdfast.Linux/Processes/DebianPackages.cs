@@ -19,7 +19,7 @@ public static class DebianPackages
             "mke2fs" => "e2fsprogs",
             "grub-mkimage" => "grub-pc-bin",
             "blkid" or "findmnt" or "lsblk" => "util-linux",
-            "mariadb" or "mariadb-check" or "mariadb-dump" or "mariadb-binlog" => "mariadb-client",
+            "mariadb" or "mariadb-check" or "mariadb-dump" => "mariadb-client",
             "mariadb-backup" or "mbstream" => "mariadb-backup",
             "mariadbd" => "mariadb-server",
             "psql" or "pg_dump" or "pg_dumpall" or "pg_restore" or "pg_basebackup" or "pg_receivewal" =>

@@ -21,8 +21,8 @@ internal sealed record ServerSandbox(string Unshare)
         while [ "$1" != -- ]; do
             case $1 in
             link) cp -P "$2" "$root$2" ;;
-            hide) mount -n --bind /dev/null "$root$2" ;;
-            write) mkdir -p "$root$2"; mount -n --bind "$2" "$root$2" ;;
+            hide) [ ! -S "$root$2" ] || mount -n --bind /dev/null "$root$2" ;;
+            write) mkdir -p "$root$2"; mount -n --rbind "$2" "$root$2" ;;
             read)
                 mkdir -p "$root$2"; mount -n --rbind "$2" "$root$2"
                 findmnt -Rlno TARGET "$root$2" | while read -r each; do mount -no remount,bind,ro "$each"; done ;;

@@ -66,7 +66,7 @@ public sealed class LossGapTests
     {
         var (runs, figures) = (_world.Runs, ImmutableSortedDictionary<string, long>.Empty.Add("logs", 1));
         var failed = Info("test").Last! with { State = JobState.Failed, Ended = Now.AddMinutes(-1), Figures = figures };
-        _world.Job("test", "a", Far, ["run=prove", "host=orders", "schedule=every 7d"]);
+        _world.Job("test", "a", Far, ["run=proof", "host=orders", "schedule=every 7d"]);
         _world.Runs = job =>
             job.Options is DatabaseJob database
                 ? runs(job) with

@@ -54,10 +54,24 @@ internal sealed class BinlogReplay(
 
     private async Task ApplyAsync(BinlogPosition from, BinlogPosition until, CancellationToken token)
     {
-        await _applier.StartAsync(from, until, token);
         (BinlogPosition Position, string? Error)? stop;
-        while ((stop = await _applier.ReadStopAsync(token)) is null)
-            await Task.Delay(PollInterval, engine.Options.Time, token);
+        try
+        {
+            await _applier.StartAsync(from, until, token);
+            while ((stop = await _applier.ReadStopAsync(token)) is null)
+                await Task.Delay(PollInterval, engine.Options.Time, token);
+        }
+        catch (HoldfastException crashed) when (crashed.Code == "database.refused")
+        {
+            throw new HoldfastException(
+                ErrorKind.Conflict,
+                "database.replay-failed",
+                $"The temporary server for '{client.Name}' failed during the replay. {crashed.Message}",
+                "Nothing was restored. Check the free space and memory, or choose an earlier target.",
+                crashed
+            );
+        }
+
         var (position, error) = stop.Value;
         if (error is not null || position.IsBefore(until))
             throw Failure(position.IsBefore(from) ? from : position, error ?? "the applier stopped early.");
@@ -77,7 +91,10 @@ internal sealed class BinlogReplay(
                 continue;
             var statement = _applier.SetStatus(scheduled, status == EventStatus.Enabled);
             if (!isKnown || (await client.TryQueryAsync(statement, token)).Rows is null)
-                warnings.Add($"The replay disabled the event {scheduled.FullName}. Enable it with ALTER EVENT.");
+                warnings.Add(
+                    $"The replay disabled the event {ControlCharacters.EscapeLine(scheduled.FullName)}. "
+                        + "If the source ran it, enable it with ALTER EVENT."
+                );
         }
     }
 

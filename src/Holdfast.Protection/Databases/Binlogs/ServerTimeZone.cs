@@ -21,7 +21,7 @@ internal static class ServerTimeZone
     /// <summary>Whether the server had a zone's offsets in the last year. An unknown zone cannot be compared.</summary>
     public static async Task<bool> HasAsync(SqlClient client, string name, DateTimeOffset now, CancellationToken token)
     {
-        var end = Math.Min(now.ToUnixTimeSeconds(), Last);
+        var end = EndOfLastYear(now);
         return !TimeZoneInfo.TryFindSystemTimeZoneById(name, out var zone)
             || CountDifferences(zone, await ReadOffsetsAsync(client, end - Year, end, token)) == 0;
     }
@@ -29,7 +29,7 @@ internal static class ServerTimeZone
     /// <summary>The best match wins, because the server may have another version of the zone data.</summary>
     public static string? Identify(List<(long Time, long Offset)> offsets, DateTimeOffset now)
     {
-        var end = Math.Min(now.ToUnixTimeSeconds(), Last);
+        var end = EndOfLastYear(now);
         var recent = offsets.FindAll(probe => probe.Time <= end && probe.Time > end - Year);
         (string? Name, int Differences) best = (null, int.MaxValue);
         foreach (var name in Candidates())
@@ -49,6 +49,8 @@ internal static class ServerTimeZone
     public static bool IsInstalled(string name) =>
         name == Utc
         || (name.Split('/').All(part => part is not ("" or "..")) && File.Exists($"/usr/share/zoneinfo/{name}"));
+
+    private static long EndOfLastYear(DateTimeOffset now) => Math.Clamp(now.ToUnixTimeSeconds(), First + Year, Last);
 
     private static IEnumerable<string> Candidates()
     {

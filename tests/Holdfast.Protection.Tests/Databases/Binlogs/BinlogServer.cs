@@ -20,6 +20,8 @@ internal sealed class BinlogServer(string engine, string data) : IDisposable
 
     private string Client => IsMySql ? $"{MySqlFactAttribute.Programs}/mysql" : "mariadb";
 
+    private string[] Login => ["--no-defaults", "--socket=" + Socket, "--user=root"];
+
     private string[] Settings =>
         [
             "--no-defaults",
@@ -72,7 +74,7 @@ internal sealed class BinlogServer(string engine, string data) : IDisposable
     public void Try(string sql)
     {
         File.WriteAllText(data + ".sql", sql);
-        TestProcess.Run(Client, ["--no-defaults", "--force", .. ArgumentsOf($"source {data}.sql")[1..]]);
+        TestProcess.Run("sh", ["-c", "exec \"$@\" <\"$0\"", data + ".sql", Client, .. Login, "--force", "--comments"]);
     }
 
     /// <summary>The data and definitions of the database shop.</summary>
@@ -80,7 +82,7 @@ internal sealed class BinlogServer(string engine, string data) : IDisposable
         PostgresServer.Run(
             IsMySql ? Client + "dump" : "mariadb-dump",
             [
-                .. ArgumentsOf("")[..3],
+                .. Login,
                 .. IsMySql ? ["--set-gtid-purged=OFF"] : (string[])[],
                 .. (string[])
                     ["--compact", "--routines", "--events", "--skip-extended-insert", "--order-by-primary", "shop"],
@@ -105,5 +107,5 @@ internal sealed class BinlogServer(string engine, string data) : IDisposable
 
     public void Dispose() => Stop(ProcessSignal.Kill);
 
-    private string[] ArgumentsOf(string sql) => ["--no-defaults", "--socket=" + Socket, "--user=root", "-BNe", sql];
+    private string[] ArgumentsOf(string sql) => [.. Login, "-BNe", sql];
 }

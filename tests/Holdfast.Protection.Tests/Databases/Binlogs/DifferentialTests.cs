@@ -83,6 +83,7 @@ public sealed class DifferentialTests
         foreach (var (gtid, state) in history)
         {
             using var copy = await lab.RestoreAsync(new RecoveryTarget.GlobalTransaction(gtid));
+            copy.Zone = server.Zone;
             Assert.Equal(state, StateOf(copy.Start(options)));
             Directory.Delete(copy.Stop(ProcessSignal.Kill).Data, recursive: true);
         }
