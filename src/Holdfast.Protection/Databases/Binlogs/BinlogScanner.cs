@@ -14,9 +14,9 @@ internal sealed class BinlogScanner(long start, Action<BinlogTransaction> onTran
     public const int TypeOffset = 4;
     public const int LengthOffset = 9;
     public const int FlagsOffset = 17;
+    public const int EndOffset = 13;
+    public const int ChecksumBytes = 4;
     private const int ServerOffset = 5;
-    private const int EndOffset = 13;
-    private const int ChecksumBytes = 4;
 
     // Only the beginning of an event is kept. That is enough for a GTID, a COMMIT or the object of a statement.
     private const int KeptBytes = 8192;

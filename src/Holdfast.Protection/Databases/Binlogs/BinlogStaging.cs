@@ -63,6 +63,9 @@ internal sealed class BinlogStaging(IBlobSource source, DatabaseRestoreMeter? me
         _files[paths.Count..].ForEach(file => File.Delete(file.Path));
         await using (var file = File.OpenWrite(paths[^1]))
             file.SetLength(last.Logged.End);
+        paths.Add($"{relay}.{paths.Count + 1:D6}");
+        await File.WriteAllBytesAsync(paths[^1], EmptyRelayLog.Like(paths[^2]), token);
+        owner.Take(paths[^1]);
         RestoreFiles.Write(relay + ".index", string.Join('\n', paths) + "\n", owner);
     }
 

@@ -96,6 +96,19 @@ public sealed class ReplayTests
         Assert.Equal(("1", "7"), (copy.Start().Ask(Orders), other.Ask(Orders)));
     }
 
+    [MySqlFact, Slow]
+    public async Task MySQL_does_not_take_a_reused_XA_identifier_for_damage()
+    {
+        await using var lab = await BinlogLab.CreateAsync("mysql");
+        var server = lab.StartShop();
+        await lab.BackUpAsync(server);
+        foreach (var id in (int[])[1, 2])
+            server.Ask($"xa start 'x'; {Insert(id)}; xa end 'x'; xa prepare 'x'; xa commit 'x'");
+        await lab.SaveLogAsync(server);
+
+        Assert.Equal("1,2", (await lab.RestoreAsync(RecoveryTarget.Latest)).Start().Ask(Orders));
+    }
+
     private static string Insert(int id) => $"insert into shop.orders values ({id}, '')";
 
     private static async Task SkipAsync(string engine)
