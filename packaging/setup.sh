@@ -50,7 +50,7 @@ shared_volume_needs=(mkfs.xfs fio stress-ng dbench sqlite3 setfacl setfattr)
 # What the tests of vault storage run: rclone and an S3 server.
 s3_needs=(rclone swift-proxy-server swift-account-server swift-container-server swift-object-server memcached)
 # What the tests of databases run beside PostgreSQL: another engine's server and tools.
-database_needs=(restic mariadbd mariadb-install-db mariadb-backup mbstream mariadb mariadb-dump mariadb-check mariadb-binlog)
+database_needs=(restic mariadbd mariadb-install-db mariadb-backup mbstream mariadb mariadb-dump mariadb-check)
 # What creates, serves and boots disk images.
 disk_needs=(qemu-storage-daemon qemu-img qemu-system-x86_64 /usr/lib/x86_64-linux-gnu/qemu/block-iscsi.so)
 disk_needs+=(sfdisk mkfs.fat objcopy)

@@ -29,3 +29,25 @@ start_mariadb() {
   await test -S mariadb/socket
   mariadb_sql 'create database bench'
 }
+
+backup_zstd() {
+  mariadb-backup --no-defaults --backup --stream=mbstream --user=root --socket="$WORK/mariadb/socket" |
+    zstd -q -o backup.zst
+}
+
+restore_zstd() {
+  mkdir restored
+  zstd -dc backup.zst | mbstream --extract --directory=restored
+  mariadb-backup --prepare --target-dir="$WORK/restored"
+}
+
+# Prints the milliseconds until a command has ended and its files are on disk.
+timed() {
+  local begun
+  rm -rf restored
+  sync -f .
+  begun=$(now_ms)
+  "$1" &>step.log || { tail step.log >&2; exit 1; }
+  sync -f .
+  echo $(($(now_ms) - begun))
+}

@@ -6,28 +6,6 @@
 backup_holdfast() { holdfast database backup bench --engine mariadb --data mariadb --socket mariadb/socket; }
 restore_holdfast() { holdfast database restore bench --target restored; }
 
-backup_zstd() {
-  mariadb-backup --no-defaults --backup --stream=mbstream --user=root --socket="$WORK/mariadb/socket" |
-    zstd -q -o backup.zst
-}
-
-restore_zstd() {
-  mkdir restored
-  zstd -dc backup.zst | mbstream --extract --directory=restored
-  mariadb-backup --prepare --target-dir="$WORK/restored"
-}
-
-# Prints the milliseconds until a command has ended and its files are on disk.
-timed() {
-  local begun
-  rm -rf restored
-  sync -f .
-  begun=$(now_ms)
-  "$1" &>step.log || { tail step.log >&2; exit 1; }
-  sync -f .
-  echo $(($(now_ms) - begun))
-}
-
 start_mariadb --innodb-doublewrite=0 --innodb-buffer-pool-size=512M
 mariadb_sql "set sql_log_bin = 0; use bench; create table orders (id int primary key, token text, note text);
   insert into orders select seq, hex(random_bytes(200)), repeat(concat('order ', lpad(seq, 9), ' '), 32)

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Holdfast.Protection.Restores;
 using Holdfast.Protection.Scanning;
 using Holdfast.Vault.Blobs;
@@ -54,23 +53,19 @@ internal sealed class StoredFiles(
     public async Task CopyAsync(Node file, Stream target, CancellationToken cancellationToken)
     {
         var batches = (file.Content ?? []).Chunk(BlobsInBatch);
-        await foreach (var batch in ReadAhead.SelectAsync(batches, BatchesAhead, LoadAsync, cancellationToken))
+        await foreach (var (ids, batch) in ReadAhead.SelectAsync(batches, BatchesAhead, LoadAsync, cancellationToken))
         {
-            foreach (var content in batch)
+            foreach (var id in ids)
             {
-                await target.WriteAsync(content, cancellationToken);
-                meter?.Add(content.Length);
+                await target.WriteAsync(batch[id], cancellationToken);
+                meter?.Add(batch[id].Length);
             }
+
+            batch.Dispose();
         }
 
-        async Task<byte[][]> LoadAsync(BlobId[] ids, CancellationToken token)
-        {
-            ConcurrentDictionary<BlobId, byte[]> loaded = [];
-            await source.LoadBatchAsync([.. ids.Distinct()], (id, content) => loaded[id] = content.ToArray(), token);
-            foreach (var id in ids.Where(id => !loaded.ContainsKey(id)))
-                loaded[id] = await source.LoadAsync(BlobKind.Data, id, token);
-            return Array.ConvertAll(ids, id => loaded[id]);
-        }
+        async Task<(BlobId[], BlobBatch)> LoadAsync(BlobId[] ids, CancellationToken token) =>
+            (ids, await BlobBatch.LoadAsync(source, ids, token));
     }
 
     /// <summary>Lays down a folder; what it leads into is made if it is not there.</summary>

@@ -33,7 +33,7 @@ internal sealed class SegmentBatch(IncrementalHash hashes) : IDisposable
         // Unused lanes take as long as the others.
         if (whole >= Sha256Lanes.Count / 2)
         {
-            Sha256Lanes.Hash(_buffer.AsSpan(0, Capacity), output);
+            Sha256Lanes.Hash(_buffer.AsMemory(0, Capacity), output);
             hashes.AppendData(output[..(whole * SHA256.HashSizeInBytes)]);
             offset = whole * SegmentLength;
         }

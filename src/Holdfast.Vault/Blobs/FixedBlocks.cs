@@ -16,15 +16,16 @@ public static class FixedBlocks
     private static readonly Lazy<BlobId> Zeros = new(() => BlobId.Of(new byte[BlockBytes]));
 
     /// <summary>The IDs of a batch's blocks. The last block may be shorter.</summary>
-    internal static BlobId[] Hash(ReadOnlySpan<byte> batch, bool usesLanes)
+    internal static BlobId[] Hash(ReadOnlyMemory<byte> memory, bool usesLanes)
     {
+        var batch = memory.Span;
         var ids = new BlobId[(batch.Length + BlockBytes - 1) / BlockBytes];
         // A segment that was switched early is nearly all zeros.
         var used = batch.LastIndexOfAnyExcept((byte)0) + 1;
         if (usesLanes && batch.Length == BatchBytes && used > BatchBytes / 4)
         {
             var hashes = new byte[ids.Length * BlobId.Length];
-            Sha256Lanes.Hash(batch, hashes);
+            Sha256Lanes.Hash(memory, hashes);
             for (var index = 0; index < ids.Length; index++)
                 ids[index] = new(hashes.AsSpan(index * BlobId.Length, BlobId.Length));
             return ids;

@@ -8,7 +8,7 @@ using Words = System.Runtime.Intrinsics.Vector256<uint>;
 
 namespace Holdfast.Vault.Crypto;
 
-/// <summary>SHA-256 (FIPS 180-4) of eight messages of equal length at once, one in each lane of a vector.</summary>
+/// <summary>SHA-256 (FIPS 180-4) of eight messages at once, one in each lane of a vector.</summary>
 public static class Sha256Lanes
 {
     public const int Count = 8;
@@ -28,43 +28,75 @@ public static class Sha256Lanes
     /// <summary>Gets whether this beats the system's SHA-256, which uses the processor's SHA extensions.</summary>
     public static bool IsFaster { get; } = IsSupported && (X86Base.CpuId(7, 0).Ebx & ShaExtensions) == 0;
 
-    /// <param name="messages">Eight messages in a row. Their length is a multiple of 64 bytes.</param>
+    /// <param name="messages">Of any number and length. A free lane takes the longest one that is left.</param>
     /// <param name="hashes">Receives their hashes in a row.</param>
-    public static void Hash(ReadOnlySpan<byte> messages, Span<byte> hashes)
+    public static void Hash(ReadOnlyMemory<byte>[] messages, Span<byte> hashes)
     {
-        ArgumentOutOfRangeException.ThrowIfNotEqual(messages.Length % (Count * BlockLength), 0);
-        var length = messages.Length / Count;
-        var state = Array.ConvertAll(InitialState, Vector256.Create);
-        var schedule = new Words[Rounds];
-        for (var offset = 0; offset < length; offset += BlockLength)
+        Queue<int> waiting = new(Enumerable.Range(0, messages.Length).OrderByDescending(at => messages[at].Length));
+        var lanes = new Lane?[Count];
+        var (state, schedule) = (new Words[StateWords], new Words[Rounds]);
+        while (true)
         {
-            Load(messages[offset..], length, schedule);
+            for (var lane = 0; lane < Count; lane++)
+            {
+                if (lanes[lane] is not null || !waiting.TryDequeue(out var next))
+                    continue;
+                lanes[lane] = new(next, messages[next]);
+                for (var word = 0; word < StateWords; word++)
+                    state[word] = state[word].WithElement(lane, InitialState[word]);
+            }
+
+            if (lanes.OfType<Lane>().MinBy(lane => lane.Blocks.Length)?.Blocks is not { } shortest)
+                return;
+            // An idle lane hashes something too, and its result is ignored.
+            Run(Array.ConvertAll(lanes, lane => lane?.Blocks[..shortest.Length] ?? shortest), state, schedule);
+            for (var lane = 0; lane < Count; lane++)
+            {
+                if (lanes[lane] is not { } busy || busy.Advance(shortest.Length))
+                    continue;
+                var hash = hashes[(busy.Message * SHA256.HashSizeInBytes)..];
+                for (var word = 0; word < StateWords; word++)
+                    BinaryPrimitives.WriteUInt32BigEndian(hash[(word * sizeof(uint))..], state[word][lane]);
+                lanes[lane] = null;
+            }
+        }
+    }
+
+    /// <param name="messages">Eight messages of equal length in a row.</param>
+    /// <param name="hashes">Receives their hashes in a row.</param>
+    public static void Hash(ReadOnlyMemory<byte> messages, Span<byte> hashes)
+    {
+        ArgumentOutOfRangeException.ThrowIfNotEqual(messages.Length % Count, 0);
+        var length = messages.Length / Count;
+        Hash([.. Enumerable.Range(0, Count).Select(lane => messages.Slice(lane * length, length))], hashes);
+    }
+
+    /// <param name="blocks">The same number of whole blocks for each lane.</param>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private static unsafe void Run(ReadOnlyMemory<byte>[] blocks, Words[] state, Words[] schedule)
+    {
+        var pins = Array.ConvertAll(blocks, memory => memory.Pin());
+        var starts = stackalloc byte*[Count];
+        for (var lane = 0; lane < Count; lane++)
+            starts[lane] = (byte*)pins[lane].Pointer;
+        for (var offset = 0; offset < blocks[0].Length; offset += BlockLength)
+        {
+            Load(starts, offset, schedule);
             Compress(state, schedule);
         }
 
-        // The padding is a block of its own: a one, zeros and the length in bits.
-        Array.Clear(schedule);
-        schedule[0] = Vector256.Create(1u << 31);
-        schedule[BlockWords - 1] = Vector256.Create((uint)length * 8);
-        Compress(state, schedule);
-
-        for (var lane = 0; lane < Count; lane++)
-        {
-            var hash = hashes[(lane * SHA256.HashSizeInBytes)..];
-            for (var word = 0; word < StateWords; word++)
-                BinaryPrimitives.WriteUInt32BigEndian(hash[(word * sizeof(uint))..], state[word][lane]);
-        }
+        Array.ForEach(pins, pin => pin.Dispose());
     }
 
     // Transposes one block of each message, four words at a time.
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    private static void Load(ReadOnlySpan<byte> messages, int stride, Span<Words> schedule)
+    private static unsafe void Load(byte** starts, int offset, Span<Words> schedule)
     {
         for (var word = 0; word < BlockWords; word += 4)
         {
-            var rest = messages[(word * sizeof(uint))..];
-            var (a, b) = (ReadWords(rest, stride, 0), ReadWords(rest, stride, 1));
-            var (c, d) = (ReadWords(rest, stride, 2), ReadWords(rest, stride, 3));
+            var at = offset + (word * sizeof(uint));
+            var (a, b) = (ReadWords(starts, at, 0), ReadWords(starts, at, 1));
+            var (c, d) = (ReadWords(starts, at, 2), ReadWords(starts, at, 3));
             var (abLow, cdLow) = (Avx2.UnpackLow(a, b).AsUInt64(), Avx2.UnpackLow(c, d).AsUInt64());
             var (abHigh, cdHigh) = (Avx2.UnpackHigh(a, b).AsUInt64(), Avx2.UnpackHigh(c, d).AsUInt64());
             schedule[word] = Avx2.UnpackLow(abLow, cdLow).AsUInt32();
@@ -76,12 +108,9 @@ public static class Sha256Lanes
 
     // Four big-endian words of a lane, and those of the fourth lane after it.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static Words ReadWords(ReadOnlySpan<byte> messages, int stride, int lane)
+    private static unsafe Words ReadWords(byte** starts, int at, int lane)
     {
-        var bytes = Vector256.Create(
-            Vector128.Create(messages[(lane * stride)..]),
-            Vector128.Create(messages[((lane + 4) * stride)..])
-        );
+        var bytes = Vector256.Create(Vector128.Load(starts[lane] + at), Vector128.Load(starts[lane + 4] + at));
         var swap = Vector256.Create(0x0405060700010203, 0x0C0D0E0F08090A0B, 0x0405060700010203, 0x0C0D0E0F08090A0B);
         return Avx2.Shuffle(bytes, swap.AsByte()).AsUInt32();
     }
@@ -128,5 +157,34 @@ public static class Sha256Lanes
         }
 
         return [.. primes.Select(prime => (uint)Math.ScaleB(root(prime) % 1, 32))];
+    }
+
+    /// <summary>A message's whole blocks, followed by its padded end (section 5.1.1).</summary>
+    private sealed class Lane
+    {
+        private byte[] _end;
+
+        public Lane(int message, ReadOnlyMemory<byte> content)
+        {
+            var rest = content.Length % BlockLength;
+            (Message, Blocks) = (message, content[..^rest]);
+            _end = new byte[rest + sizeof(ulong) < BlockLength ? BlockLength : 2 * BlockLength];
+            content[^rest..].CopyTo(_end);
+            _end[rest] = 0x80;
+            BinaryPrimitives.WriteUInt64BigEndian(_end.AsSpan(^sizeof(ulong)), (ulong)content.Length * 8);
+        }
+
+        public int Message { get; }
+
+        public ReadOnlyMemory<byte> Blocks { get; private set; }
+
+        /// <returns>Whether anything is left.</returns>
+        public bool Advance(int length)
+        {
+            Blocks = Blocks[length..];
+            if (Blocks.IsEmpty)
+                (Blocks, _end) = (_end, []);
+            return !Blocks.IsEmpty;
+        }
     }
 }

@@ -7,7 +7,7 @@ namespace Holdfast.Vault.Packs;
 /// <summary>Blobs as packs have them: compressed if that helps, and sealed. Thread safe.</summary>
 internal sealed class BlobCodec(MasterKey key, Zstd zstd, bool compressData, bool compressTrees)
 {
-    /// <summary>Gets whether opened content is hashed. Only a reader that has the original may turn it off.</summary>
+    /// <summary>Gets whether opened content is hashed. A reader that turns it off must compare the content.</summary>
     public bool VerifiesIds { get; init; } = true;
 
     /// <summary>Compresses and seals. The box is lent: <see cref="SealedBlob.Return"/>.</summary>

@@ -1,4 +1,5 @@
 using Holdfast.Vault.Blobs;
+using Holdfast.Vault.Packs;
 
 namespace Holdfast.Vault.Repository;
 
@@ -6,6 +7,23 @@ public sealed partial class VaultRepository
 {
     /// <inheritdoc/>
     public Task LoadBatchAsync(
+        IReadOnlyList<BlobId> ids,
+        Action<BlobId, ReadOnlyMemory<byte>> receive,
+        CancellationToken cancellationToken
+    ) => LoadBatchAsync(_packs, ids, receive, cancellationToken);
+
+    /// <summary>The blobs are authenticated, but the caller must compare each with its ID.</summary>
+    internal Task LoadUnhashedBatchAsync(
+        IReadOnlyList<BlobId> ids,
+        Action<BlobId, ReadOnlyMemory<byte>> receive,
+        CancellationToken cancellationToken
+    ) => LoadBatchAsync(CreateUnhashedReader(), ids, receive, cancellationToken);
+
+    private PackReader CreateUnhashedReader() =>
+        new(Backend, _key, new(_key, _zstd, false, false) { VerifiesIds = false }, ReadLimits);
+
+    private Task LoadBatchAsync(
+        PackReader reader,
         IReadOnlyList<BlobId> ids,
         Action<BlobId, ReadOnlyMemory<byte>> receive,
         CancellationToken cancellationToken
@@ -19,7 +37,7 @@ public sealed partial class VaultRepository
         }
 
         if (blobs.Count == 1)
-            return ReadRunAsync(blobs, receive, cancellationToken);
+            return ReadRunAsync(reader, blobs, receive, cancellationToken);
 
         blobs.Sort(static (a, b) => a.Pack == b.Pack ? a.Offset.CompareTo(b.Offset) : a.Pack.CompareTo(b.Pack));
         var runs = new List<Task>();
@@ -27,7 +45,7 @@ public sealed partial class VaultRepository
         {
             if (next < blobs.Count && AreAdjacent(blobs[next - 1], blobs[next]))
                 continue;
-            runs.Add(ReadRunAsync(blobs[first..next], receive, cancellationToken));
+            runs.Add(ReadRunAsync(reader, blobs[first..next], receive, cancellationToken));
             first = next;
         }
 
@@ -39,6 +57,7 @@ public sealed partial class VaultRepository
         first.Pack == second.Pack && (long)first.Offset + first.Length == second.Offset;
 
     private async Task ReadRunAsync(
+        PackReader reader,
         List<PackedBlob> run,
         Action<BlobId, ReadOnlyMemory<byte>> receive,
         CancellationToken cancellationToken
@@ -46,7 +65,7 @@ public sealed partial class VaultRepository
     {
         try
         {
-            await ReadPackAsync(
+            await reader.ReadAsync(
                 run[0].Pack,
                 run,
                 (blob, content) =>
@@ -54,6 +73,7 @@ public sealed partial class VaultRepository
                     receive(blob.Id, content);
                     return ValueTask.CompletedTask;
                 },
+                async (blob, damage) => await LoadCopyAsync(blob, cancellationToken) ?? throw damage,
                 cancellationToken
             );
         }
