@@ -19,6 +19,7 @@ public sealed class RealSqlServerTests(FleetSite site) : IClassFixture<FleetSite
         {
             Query($"CREATE TABLE {name}.dbo.t (n int)");
             await InsertAndBackUpAsync(takesFull: true);
+            Assert.Empty(Directory.GetFiles(machine.Data, "*.trn"));
             await InsertAndBackUpAsync(takesFull: false);
             var time = Query(
                 "WAITFOR DELAY '00:00:02'; SELECT CONVERT(char(19), GETDATE(), 126); WAITFOR DELAY '00:00:02'"

@@ -21,6 +21,11 @@ public static class SqlServerScripts
         DECLARE @full int, @uuid uniqueidentifier, @fork uniqueidentifier, @lsn numeric(25, 0), @finished datetime;
         SELECT TOP (1) @full = id, @uuid = uuid, @fork = fork, @lsn = last_lsn, @finished = finished
         FROM #sets WHERE type = 'D' ORDER BY id DESC;
+        -- The client has seen the end of the log chain, so it reaches the files that this server writes.
+        DECLARE @chained bit = 0;
+        SELECT @chained = 1 FROM sys.database_recovery_status AS r
+        WHERE r.database_id = @id AND (r.last_log_backup_lsn <= @lsn OR EXISTS (
+            SELECT * FROM #sets AS s WHERE s.type = 'L' AND s.id > @full AND s.last_lsn = r.last_log_backup_lsn));
         DECLARE @reason nvarchar(200) = CASE
             WHEN @full IS NULL THEN N'the directory has none that this server knows'
             WHEN @id = 1 OR DATEDIFF(second, @finished, GETDATE()) >= @full_seconds THEN N'it is due'
@@ -31,9 +36,7 @@ public static class SqlServerScripts
                 SELECT * FROM sys.master_files
                 WHERE database_id = @id AND file_id = 1 AND differential_base_guid = @uuid)
                 THEN N'another full backup or a VSS snapshot changed the differential base'
-            WHEN @logged = 1 AND NOT EXISTS (
-                SELECT * FROM sys.database_recovery_status AS r JOIN #sets AS s ON s.last_lsn = r.last_log_backup_lsn
-                WHERE r.database_id = @id AND s.type = 'L' AND s.id > @full)
+            WHEN @logged = 1 AND @chained = 0
                 THEN N'another log backup or a change of the recovery model broke the log chain'
             WHEN EXISTS (
                 SELECT * FROM #sets AS s WHERE s.type = 'L' AND s.id > @full AND s.first_lsn > @lsn AND NOT EXISTS (
@@ -41,6 +44,7 @@ public static class SqlServerScripts
                 THEN N'a log backup is missing from the directory'
             END;
         IF @reason IS NOT NULL PRINT N'Taking a full backup, because ' + @reason + N'.';
+        IF @logged = 1 AND @chained = 0 PRINT 'Log backups begin with the next run, if this backup is found.';
 
         SELECT @finished = MAX(finished) FROM #sets WHERE type <> 'L';
         DECLARE @name nvarchar(128), @path nvarchar(260), @type char(1) = CASE
@@ -69,7 +73,7 @@ public static class SqlServerScripts
                     OR (type = 'L' AND first_lsn <= @lsn));
             IF @@ROWCOUNT <> 1 THROW 50000, 'The backup does not continue the chain. Run the job again.', 1;
             SELECT @full = MAX(id) FROM #sets WHERE type = 'D';
-            SET @type = CASE WHEN @type <> 'L' AND @logged = 1 THEN 'L' END;
+            SET @type = CASE WHEN @type <> 'L' AND @logged = 1 AND @chained = 1 THEN 'L' END;
         END;
         """;
 
