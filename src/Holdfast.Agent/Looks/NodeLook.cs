@@ -35,6 +35,7 @@ internal sealed class NodeLook(
                 )
             ),
             LookKind.Volumes => CallAsync(ListingHelpers.ListVolumes, new(helpers.RunDirectory)),
+            LookKind.ReplayRisks when look.Server is { } server => CallAsync(ListingHelpers.FindReplayRisks, server),
             LookKind.Probe => CallAsync(ListingHelpers.ProbeVault, new(Given(look.Vault, "vault"), "")),
             LookKind.Usage => CallAsync(ListingHelpers.MeasureVault, new(Given(look.Vault, "vault"), "")),
             LookKind.Snapshots => ListSnapshotsAsync(),

@@ -64,6 +64,9 @@ public enum LookKind
 
     /// <summary>Which of the expected restore points a vault still has.</summary>
     Presence,
+
+    /// <summary>What would make a replay of a running server's binary log inexact.</summary>
+    ReplayRisks,
 }
 
 /// <summary>
@@ -118,6 +121,10 @@ public sealed record LookRequest(
     /// <summary>Gets the encoded list of the restore points that the vault had at the last comparison.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public byte[]? Expected { get; init; }
+
+    /// <summary>Gets the database server to ask.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public Helpers.Vaults.ServerAddress? Server { get; init; }
 
     /// <summary>Gets the disaster recovery to plan.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]

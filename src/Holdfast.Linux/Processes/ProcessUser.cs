@@ -21,7 +21,7 @@ public sealed record ProcessUser(uint UserId, uint GroupId, IReadOnlyList<uint> 
     public static ProcessUser Of(Account account) =>
         new(account.UserId, account.Groups[0], account.Groups) { NoNewPrivileges = true };
 
-    internal string[] SetprivOptions() =>
+    public string[] SetprivOptions() =>
         [
             $"--reuid={UserId}",
             $"--regid={GroupId}",

@@ -1,4 +1,6 @@
 using Holdfast.Contracts;
+using Holdfast.Contracts.Helpers;
+using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Policies;
 using Holdfast.Linux.Native;
@@ -10,8 +12,8 @@ using Holdfast.Management.Vaults;
 namespace Holdfast.Management.Policies;
 
 /// <summary>
-/// Asks the nodes whether a policy's paths are readable and its vaults answer. The findings are warnings, because a
-/// policy may be applied before its data exists.
+/// Asks the nodes whether a policy's paths are readable, its vaults answer and its binary logs can be replayed. The
+/// findings are warnings, because a policy may be applied before its data exists.
 /// </summary>
 internal sealed class PolicyProbe(
     AgentLink agent,
@@ -55,16 +57,16 @@ internal sealed class PolicyProbe(
     private async Task<IEnumerable<PolicyProblem>> RunAsync(Policy policy, Person by, CancellationToken stop)
     {
         var checks = ChecksOf(policy).Distinct().ToList();
-        var found = new PolicyProblem?[checks.Count];
+        var found = new IEnumerable<string>[checks.Count];
         using var limit = new CancellationTokenSource(TimeLimit, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, stop);
         var options = new ParallelOptions { MaxDegreeOfParallelism = MaxParallel, CancellationToken = stop };
         await Parallel.ForAsync(0, checks.Count, options, async (index, _) =>
-        {
-            if (await AskAsync(checks[index], by, either.Token) is { } finding)
-                found[index] = new(checks[index].Field, $"include {checks[index].Subject}, which {finding}");
-        });
-        return found.OfType<PolicyProblem>();
+            found[index] = await AskAsync(checks[index], by, either.Token)
+        );
+        return from pair in checks.Zip(found)
+            from finding in pair.Second
+            select new PolicyProblem(pair.First.Field, $"include {pair.First.Subject}, which {finding}");
     }
 
     private IEnumerable<Check> ChecksOf(Policy policy)
@@ -83,6 +85,11 @@ internal sealed class PolicyProbe(
             yield return new("vaults", vault.Name, node ?? vault.Node, new(LookKind.Probe, vault.Location));
             foreach (var path in item.Class.ProbedPaths(item))
                 yield return new("things", path, node, new(LookKind.Directories, Path: path) { User = user });
+            if (item.Server is { BinaryLog: true, Programs: null, OptionFile: null, PasswordSecret: null } server)
+            {
+                var address = new ServerAddress(item.Name, server.Engine, server.Data, server.Socket, server.User);
+                yield return new("things", item.Name, node, new(LookKind.ReplayRisks) { Server = address });
+            }
         }
     }
 
@@ -96,29 +103,32 @@ internal sealed class PolicyProbe(
                 .Select(node => node.Name)
         : job.Role.PossibleOwners.Select(node => node.Value);
 
-    private async Task<string?> AskAsync(Check check, Person by, CancellationToken limit)
+    private async Task<IEnumerable<string>> AskAsync(Check check, Person by, CancellationToken limit)
     {
         if (check.Node is not { } node)
-            return "was not checked, because no node can run its job now.";
+            return ["was not checked, because no node can run its job now."];
+        var isReplay = check.Request.Kind == LookKind.ReplayRisks;
         try
         {
             // As the caller, so that a preview reveals no more about a node than browsing it does.
-            await agent.DownloadAsync(NodeVaultApi.Look.At(node), check.Request, limit, by.Caller);
-            return null;
+            var output = await agent.DownloadAsync(NodeVaultApi.Look.At(node), check.Request, limit, by.Caller);
+            var risks = isReplay ? LookOutput.Read(ListingHelpers.FindReplayRisks, output) : [];
+            return risks.Select(risk => $"may not be restored exactly. {risk}");
         }
         catch (HoldfastException error)
         {
             return error switch
             {
-                { Code: "directory.unreadable", Details.Errno: Errno.NotAFolder } => null, // A file or a device.
-                { Code: "directory.unreadable", Details.Errno: Errno.NoSuchFile } => $"does not exist on {node}.",
-                { Code: "request.invalid" or "access.denied" } => $"was not checked on {node}: {error.Message}",
-                _ => $"cannot be read on {node}: {error.Message}",
+                _ when isReplay => [$"was not checked for replay risks on {node}: {error.Message}"],
+                { Code: "directory.unreadable", Details.Errno: Errno.NotAFolder } => [], // A file or a device.
+                { Code: "directory.unreadable", Details.Errno: Errno.NoSuchFile } => [$"does not exist on {node}."],
+                { Code: "request.invalid" or "access.denied" } => [$"was not checked on {node}: {error.Message}"],
+                _ => [$"cannot be read on {node}: {error.Message}"],
             };
         }
         catch (OperationCanceledException) when (limit.IsCancellationRequested)
         {
-            return $"could not be checked on {node} within {Durations.Format(TimeLimit)}.";
+            return [$"could not be checked on {node} within {Durations.Format(TimeLimit)}."];
         }
     }
 

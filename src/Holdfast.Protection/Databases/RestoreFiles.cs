@@ -5,6 +5,8 @@ namespace Holdfast.Protection.Databases;
 /// <summary>File operations that the restores of all engines share.</summary>
 internal static class RestoreFiles
 {
+    public const string LostAndFound = "lost+found";
+
     /// <exception cref="HoldfastException"><c>database.folder-not-empty</c></exception>
     public static void RequireEmpty(string directory)
     {
@@ -12,13 +14,13 @@ internal static class RestoreFiles
             throw DatabaseErrors.FolderNotEmpty(directory);
     }
 
-    /// <summary>Whether a directory has nothing but what a new file system has.</summary>
-    public static bool IsNewFileSystem(string directory) =>
-        Directory.Exists(directory)
-        && Directory.EnumerateFileSystemEntries(directory).All(path => Path.GetFileName(path) == "lost+found");
-
+    /// <summary>Whether a directory is missing, or has nothing but what a new file system has.</summary>
     public static bool IsEmpty(string directory) =>
-        Directory.Exists(directory) ? !Directory.EnumerateFileSystemEntries(directory).Any() : !File.Exists(directory);
+        Directory.Exists(directory)
+            ? new DirectoryInfo(directory)
+                .EnumerateFileSystemInfos()
+                .All(entry => entry is DirectoryInfo { Name: LostAndFound, LinkTarget: null })
+            : !File.Exists(directory);
 
     /// <summary>Awaits a restore and reports a full, read-only or inaccessible target as such.</summary>
     /// <exception cref="HoldfastException"><c>database.write-failed</c></exception>

@@ -1,4 +1,5 @@
 using Holdfast.Linux.Processes;
+using Holdfast.Protection.Patterns;
 
 namespace Holdfast.Protection.Databases;
 
@@ -59,9 +60,6 @@ internal sealed record ServerSandbox(string Unshare)
     public ProcessSpec Wrap(ProcessSpec spec)
     {
         string[] user = FileOwner.Self.User == 0 ? [] : ["--user", "--map-current-user", "--keep-caps"];
-        string[] identity = spec.User is { } other
-            ? [$"--reuid={other.UserId}", $"--regid={other.GroupId}", "--clear-groups"]
-            : [];
         return spec with
         {
             Program = Unshare,
@@ -72,16 +70,13 @@ internal sealed record ServerSandbox(string Unshare)
                 .. (string[])["--mount", "--net", "--ipc", "--", "sh", "-euc", Script, "sandbox"],
                 .. Mounts(spec.Environment["PATH"]!).SelectMany(mount => (string[])[mount.Mode, mount.Path]),
                 "--",
-                .. identity,
+                .. spec.User?.SetprivOptions() ?? [],
                 "--",
                 spec.Program,
                 .. spec.Arguments,
             ],
         };
     }
-
-    private static bool IsBelow(string path, string directory) =>
-        (path + "/").StartsWith(directory + "/", StringComparison.Ordinal);
 
     private static IEnumerable<string> WithRealPath(string path) => new[] { path, RealPath.Of(path) }.Distinct();
 
@@ -91,22 +86,21 @@ internal sealed record ServerSandbox(string Unshare)
         List<string> readable = [.. system[true]];
         foreach (var prefix in Installation(searchPath))
         {
-            if (prefix != "/" && !SystemDirectories.Concat(readable).Any(known => IsBelow(prefix, known)))
+            if (prefix != "/" && !SystemDirectories.Concat(readable).Any(known => PathParts.IsIn(prefix, known)))
                 readable.Add(prefix);
         }
 
-        // A network namespace does not stop a connection to a socket file. The columns are in proc_net(5).
+        // A network namespace does not stop a connection to a socket file.
         var sockets =
-            from line in File.ReadLines("/proc/net/unix")
-            let path = line.Split(' ', 8, StringSplitOptions.RemoveEmptyEntries)[^1]
-            where path.StartsWith('/') && File.Exists(path)
-            select RealPath.Of(path);
+            from socket in UnixSocket.ListBound("/proc/self")
+            where socket.Path.StartsWith('/') && File.Exists(socket.Path)
+            select RealPath.Of(socket.Path);
         return
         [
             .. system[false].Select(path => ("link", path)),
             .. readable.Select(path => ("read", path)),
             .. from path in sockets.Distinct()
-            where readable.Exists(directory => IsBelow(path, directory))
+            where readable.Exists(directory => PathParts.IsIn(path, directory))
             select ("hide", path),
             .. Writable.SelectMany(WithRealPath).Select(path => ("write", path)),
         ];

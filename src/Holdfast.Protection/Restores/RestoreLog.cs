@@ -11,11 +11,14 @@ internal sealed class RestoreLog(RestoreRequest request, BackupMeter meter)
 
     public IncludeMatches Matches { get; } = new(request.Selection);
 
+    public ConcurrentQueue<string> AddedSidecars { get; } = [];
+
     public RestoreResult Result => new(
         Interlocked.Read(ref _files), Interlocked.Read(ref _bytes), Interlocked.Read(ref _written), Interlocked.Read(ref _deleted), Interlocked.Read(ref _verified), Interlocked.Read(ref _failures))
     {
         Overwritten = Interlocked.Read(ref _overwritten), Preserved = Interlocked.Read(ref _preserved),
         Skipped = Interlocked.Read(ref _skipped), MatchedAny = Matches.Any, Unmatched = Matches.Unmatched,
+        AddedSidecars = [.. AddedSidecars],
     };
 
     public void Tell(string path, RestoreActionKind kind, long bytes)

@@ -23,4 +23,7 @@ public sealed record RestoreResult(long Files, long Bytes, long WrittenBytes, lo
 
     /// <summary>Gets the include patterns that matched nothing.</summary>
     public IReadOnlyList<string> Unmatched { get; init; } = [];
+
+    /// <summary>Gets the SQLite WALs and journals that were selected only because their database is.</summary>
+    public IReadOnlyList<string> AddedSidecars { get; init; } = [];
 }

@@ -57,7 +57,12 @@ internal sealed class RestoreWalk(IRestoreSource vault, TargetRoot? target, Rest
 
             var (isSelected, below) = request.Selection.Select(snapshotPath);
             if (isSelected) log.Matches.Add(snapshotPath);
-            isSelected |= sidecars.Contains(node.Name);
+            if (sidecars.Contains(node.Name))
+            {
+                isSelected = true;
+                log.AddedSidecars.Enqueue(snapshotPath);
+            }
+
             if (node.IsUnreadable)
             {
                 if (isSelected || below) log.Report(snapshotPath, FileIssueKind.Unreadable, node.Error);

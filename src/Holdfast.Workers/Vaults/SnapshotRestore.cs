@@ -164,7 +164,7 @@ internal sealed class SnapshotRestore(
         var (restore, started) = (NewRestore(), time.GetTimestamp());
         var result = await report.WhileAsync(() => restore.RunAsync(request, cancellationToken), restore.Meter.Read);
         var list = $"{options.CommandPrefix}holdfast ls {snapshot.ShortId}{(inside is null ? "" : " --inside")}";
-        var mismatch = ReportUnmatched(report.Warn, snapshot, request, result, list);
+        var mismatch = ReportSelection(report.Warn, snapshot, request, result, list);
         var relative =
             inside is null && request is { DryRun: true, Target: "/" }
                 ? await RelativeSources.FindAsync(vault, snapshot, cancellationToken)
@@ -211,7 +211,7 @@ internal sealed class SnapshotRestore(
     }
 
     /// <summary>Fails if nothing matched. If only some includes did, warns and returns the error for that.</summary>
-    public static HoldfastException? ReportUnmatched(
+    public static HoldfastException? ReportSelection(
         Action<string> warn,
         Snapshot snapshot,
         RestoreRequest request,
@@ -221,6 +221,8 @@ internal sealed class SnapshotRestore(
     {
         if (request.Selection.IsAll)
             return null;
+        foreach (var path in result.AddedSidecars)
+            warn($"'{NameText.ForPeople(path)}' was added to the selection, because its SQLite database needs it.");
         var list = $"List the snapshot's paths with '{listCommand ?? $"holdfast ls {snapshot.ShortId}"}'.";
         var what =
             result.Unmatched.Count > 0

@@ -22,6 +22,7 @@ internal static class HelperCommand
             RehearsalEntry.Handlers,
             VaultListings.Handlers,
             VolumeListing.Handlers,
+            Workers.Databases.ReplayRiskProbe.Handlers,
             RestorePreviews.Handlers,
             MaintenancePreviews.Handlers,
             Workers.Jobs.RetentionCalls.Handlers,

@@ -73,6 +73,19 @@ public sealed class MariaDbFailoverTests(MariaDbFailoverTests.Nodes lab) : IClas
         await RestoreAsync(manager, "orders.sql", table);
         Assert.Matches(@"VALUES\s+\(1\);", await File.ReadAllTextAsync(lab.PathOfShared("orders.sql")));
         await manager.ShellAsync("holdfast database verify shop --vault main");
+
+        var skipping = $$"""
+            {"name":"shop","time":"{{time:O}}","only":"shop","skipGtids":["{{gtid}}"],"skipTables":["shop.none"],
+             "serverOptions":["timezone=UTC"]}
+            """;
+        await RestoreAsync(manager, "skipped.sql", skipping);
+        Assert.Matches(@"VALUES\s+\(2\),\s*\(3\);", await File.ReadAllTextAsync(lab.PathOfShared("skipped.sql")));
+
+        await QueryAsync(second, "create table shop.visits (id int) engine = MEMORY");
+        var asRoot = Policy.Replace(", user: backup, password-secret: shop", "", StringComparison.Ordinal);
+        await File.WriteAllTextAsync(lab.PathOfShared("policy.yaml"), asRoot);
+        var preview = await manager.ShellAsync($"holdfast policy preview -f {Shared}/policy.yaml 2>&1");
+        Assert.Contains("shop.visits", preview);
     }
 
     private static async Task<string> QueryAsync(LabHost host, string sql, string data = Data)

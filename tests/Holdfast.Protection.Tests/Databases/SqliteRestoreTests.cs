@@ -87,7 +87,7 @@ public sealed class SqliteRestoreTests
         var request = await lab.InPlaceAsync(await lab.BackUpAsync(lab.Request with { Databases = null }));
         var target = lab.Files.PathOf("one");
 
-        await lab.RestoreAsync(
+        var result = await lab.RestoreAsync(
             request with
             {
                 Target = target,
@@ -95,6 +95,7 @@ public sealed class SqliteRestoreTests
             }
         );
 
+        Assert.Equal(["/app.db-wal"], result.AddedSidecars);
         Assert.Equal(("app.db app.db-wal", "ok 100"), (Names(target), Check(target)));
     }
 

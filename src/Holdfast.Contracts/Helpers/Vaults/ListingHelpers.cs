@@ -38,6 +38,9 @@ public static class ListingHelpers
 
     public static HelperCall<LocalAgentRequest, VolumeInventory> ListVolumes =>
         new("list-volumes", ListingHelperJson.Default);
+
+    public static HelperCall<ServerAddress, string[]> FindReplayRisks =>
+        new("find-replay-risks", ListingHelperJson.Default);
 }
 
 /// <param name="Snapshot">An ID, a prefix or <c>latest</c>; null for all, including those in the trash.</param>
@@ -65,6 +68,10 @@ public sealed record CompareRequest(VaultTarget Vault, string Before, string Aft
 
 /// <param name="RunDirectory">The directory of the agent's socket.</param>
 public sealed record LocalAgentRequest(string RunDirectory);
+
+/// <summary>A MariaDB or MySQL server.</summary>
+/// <remarks>It names no program and no option file, because a preview runs without approval.</remarks>
+public sealed record ServerAddress(string Name, string Engine, string Data, string? Socket, string? User);
 
 /// <param name="FreeBytes">Null if the storage does not report it.</param>
 public sealed record VaultUsage(long SizeBytes, long? FreeBytes);
@@ -106,4 +113,6 @@ public sealed record VolumeInventory(JsonElement Local, JsonElement Shared);
 [JsonSerializable(typeof(StatisticsLine))]
 [JsonSerializable(typeof(LocalAgentRequest))]
 [JsonSerializable(typeof(VolumeInventory))]
+[JsonSerializable(typeof(ServerAddress))]
+[JsonSerializable(typeof(string[]))]
 public sealed partial class ListingHelperJson : JsonSerializerContext;

@@ -55,6 +55,10 @@ public abstract class BinlogEngine : IDatabaseEngine
         CancellationToken cancellationToken
     ) => await RestoredServer.StartAsync(this, restored, replay: null, cancellationToken);
 
+    /// <summary>Describes the settings and tables of the running server with which a replay can be inexact.</summary>
+    public async Task<List<string>> FindReplayRisksAsync(CancellationToken token) =>
+        await ReplayRisks.FindAsync(await LiveServer.ConnectAsync(this, token), token);
+
     internal string PathOf(string program) =>
         Options.Programs is { } directory
         && Path.GetFullPath(Path.Combine(directory, program)) is var path

@@ -17,8 +17,7 @@ internal sealed class BinlogRestore(BinlogEngine engine, DatabaseRestoreRequest 
         var selection = new ReplaySelection(_options);
         var plan = await PlanAsync(token);
         SourceSettings.Validate(plan.Base.Facts, _options, hasLog: plan.Path.Count > 0);
-        if (!RestoreFiles.IsNewFileSystem(_folder))
-            RestoreFiles.RequireEmpty(_folder);
+        RestoreFiles.RequireEmpty(_folder);
         var entry = await _files.FindAsync(plan.Base.Snapshot.Tree, engine.BaseEntry, token)
             ?? throw DatabaseErrors.Damaged(plan.Base, $"{engine.BaseEntry} is missing");
         if (BinlogChain.InterruptionIn(plan.Path) is { } file)
@@ -66,7 +65,7 @@ internal sealed class BinlogRestore(BinlogEngine engine, DatabaseRestoreRequest 
             Directory.Move(path, Path.Combine(target, Path.GetFileName(path)));
         Directory.Delete(work, recursive: true);
         await DatabaseProgram.RunAsync(FileOwner.Self, "sync", ["-f", target], "database.write-failed", token);
-        _warnings.AddRange(DescribeSkips(selection));
+        _warnings.AddRange(selection.DescribeOmissions());
         string[] unlogged =
             selection.Runs.Count == 0
                 ? []
@@ -91,16 +90,6 @@ internal sealed class BinlogRestore(BinlogEngine engine, DatabaseRestoreRequest 
 
     private static HoldfastException Unsupported(string message, string hint) =>
         new(ErrorKind.Invalid, "database.target-unsupported", message, hint);
-
-    private static IEnumerable<string> DescribeSkips(ReplaySelection selection) =>
-        [
-            .. selection.Skipped.Select(transaction => $"The replay skipped {transaction}."),
-            .. selection.Tables.Select(table =>
-                table.Value is { } last
-                    ? $"The replay skipped all changes to {table.Key}. The last one is {last}."
-                    : $"The replay skipped all changes to {table.Key}, but no transaction names that table."
-            ),
-        ];
 
     private IEnumerable<string> DescribeSource(BinlogRestorePlan plan)
     {

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Text.RegularExpressions;
 
 namespace Holdfast.Protection.Databases.Binlogs;
@@ -7,6 +8,11 @@ internal sealed partial class LoggedStatement
 {
     private static readonly string[] Modifiers =
         "LOW_PRIORITY DELAYED HIGH_PRIORITY QUICK IGNORE INTO FROM TABLE TABLES IF NOT EXISTS".Split(' ');
+
+    private static readonly SearchValues<string> EventWords = SearchValues.Create(
+        ["EVENT", "DROP"],
+        StringComparison.OrdinalIgnoreCase
+    );
 
     private readonly string _schema;
     private Match _next;
@@ -36,6 +42,9 @@ internal sealed partial class LoggedStatement
     /// <summary>Null unless the statement changes a scheduled event or drops a database.</summary>
     public static EventChange? EventChangeOf(string schema, string text)
     {
+        // This runs for every statement of a replay, and a search is much faster than the tokenizer.
+        if (!text.AsSpan().ContainsAny(EventWords))
+            return null;
         var statement = new LoggedStatement(schema, text);
         var verb = statement.TakeVerb();
         if (verb == "DROP" && statement.Take("DATABASE", "SCHEMA"))

@@ -59,6 +59,23 @@ internal sealed class ReplaySelection
             );
     }
 
+    /// <summary>Returns a warning for everything that the replay leaves out.</summary>
+    public IEnumerable<string> DescribeOmissions() =>
+        [
+            .. Skipped.Select(transaction => $"The replay skipped {transaction}."),
+            .. Tables.Select(table =>
+                table.Value is { } last
+                    ? $"The replay skipped all changes to {table.Key}. The last one is {last}."
+                    : $"The replay skipped all changes to {table.Key}, but no transaction names that table."
+            ),
+            .. _undecided is [var first, ..] ? [DescribeUndecided(first, _undecided[^1])] : (string[])[],
+        ];
+
+    private static string DescribeUndecided(StagedTransaction first, StagedTransaction last) =>
+        $"The replay left out {first}{(first == last ? "" : $" and all transactions up to {last.Id}")}. "
+        + "SET TIMESTAMP gave them a future time, so they may have been committed before the target. To include them, "
+        + (last.Logged.Gtid is null ? "choose a later target." : $"restore with --target-gtid {last.Id}.");
+
     private static string ParseId(string text) =>
         Gtid.TryParse(text)?.ToString()
         ?? (text.Split(':') is [_, var offset] && BinlogPosition.ParseOffset(offset) is not null ? text : null)

@@ -45,6 +45,7 @@ public sealed class MariaDbEngine(DatabaseOptions options) : BinlogEngine(option
     internal override string PositionQuery(string version) => "show master status";
 
     // By default, a replayed CREATE TABLE replaces a table. A DROP TABLE is logged with its unknown tables (1051).
+    // Ignoring that error hides no difference: only a DROP raises it, and the table is then absent on both servers.
     internal override string[] ApplierOptions(string directory) =>
         [
             $"--relay-log={directory}/{LogApplier.RelayName}",

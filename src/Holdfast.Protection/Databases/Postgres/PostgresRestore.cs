@@ -16,6 +16,11 @@ internal sealed class PostgresRestore(PostgresOptions options, DatabaseRestoreRe
     public async Task<RestoredDatabase> RunAsync(CancellationToken cancellationToken)
     {
         RestoreFiles.RequireEmpty(_folder);
+        if (Directory.Exists(Path.Combine(_folder, RestoreFiles.LostAndFound)))
+            _warnings.Add(
+                $"'{_folder}' contains lost+found. The server runs there, but pg_basebackup and pg_rewind fail on it. "
+                    + "To use them, restore into a directory below."
+            );
         var (chain, plan) = await PostgresChainReader.PlanAsync(request, cancellationToken);
         return await RunAsync(chain, plan, cancellationToken);
     }

@@ -88,6 +88,6 @@ internal sealed class InstantTreeRestore(RecoveryContext context, string directo
             );
         }
 
-        SnapshotRestore.ReportUnmatched(context.Warn, snapshot, request, result);
+        SnapshotRestore.ReportSelection(context.Warn, snapshot, request, result);
     }
 }

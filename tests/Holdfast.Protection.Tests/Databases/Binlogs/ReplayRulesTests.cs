@@ -47,10 +47,14 @@ public sealed class ReplayRulesTests
 
     // Each letter is a transaction: wanted, after the target, with a time that does not tell, or skipped.
     [Theory]
-    [InlineData("ww?wn", "0-4")]
-    [InlineData("w??nw", "0-1")]
-    [InlineData("swwsw?", "1-3 4-5")]
-    public void A_selection_ends_at_the_last_transaction_that_is_known_to_be_wanted(string log, string runs)
+    [InlineData("ww?wn", "0-4", 0)]
+    [InlineData("w??nw", "0-1", 1)]
+    [InlineData("swwsw?", "1-3 4-5", 3)]
+    public void A_selection_ends_at_the_last_transaction_that_is_known_to_be_wanted(
+        string log,
+        string runs,
+        int warnings
+    )
     {
         string[] skipped = [.. log.Index().Where(one => one.Item == 's').Select(one => $"binlog.1:{one.Index}")];
         var selection = new ReplaySelection(new(skipped, [], []));
@@ -58,6 +62,7 @@ public sealed class ReplayRulesTests
             selection.Add(new("binlog.1", new(at, at + 1, null, default, true)), kind == '?' ? null : kind != 'n');
 
         Assert.Equal(runs, string.Join(' ', selection.Runs.Select(run => $"{run.From.Offset}-{run.Last.End.Offset}")));
+        Assert.Equal(warnings, selection.DescribeOmissions().Count());
     }
 
     [Theory]

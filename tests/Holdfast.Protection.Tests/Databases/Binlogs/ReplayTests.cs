@@ -109,6 +109,60 @@ public sealed class ReplayTests
         Assert.Equal("1,2", (await lab.RestoreAsync(RecoveryTarget.Latest)).Start().Ask(Orders));
     }
 
+    [Fact, Slow]
+    public async Task A_replay_has_the_plugins_of_the_source_and_names_its_other_directories()
+    {
+        await using var lab = await BinlogLab.CreateAsync("mariadb");
+        string[] options = ["--plugin-load-add=ha_archive", $"--innodb-log-group-home-dir={lab.Folder}"];
+        var server = lab.StartShop().Stop();
+        File.Move($"{server.Data}/ib_logfile0", $"{lab.Folder}/ib_logfile0");
+        PostgresServer.Run("chown", "nobody", $"{lab.Folder}/ib_logfile0");
+        await lab.BackUpAsync(server.Start(options));
+        server.Ask("create table shop.old (id int) engine = ARCHIVE; insert into shop.old values (7)");
+        await lab.SaveLogAsync(server);
+
+        var copy = (await lab.RestoreAsync(RecoveryTarget.Latest, replace: true)).Start(options[0]);
+
+        Assert.Equal("7", copy.Ask("select id from shop.old"));
+        Assert.Contains($"innodb_log_group_home_dir={lab.Folder}", Assert.Single(lab.Warnings));
+    }
+
+    [MySqlFact, Slow]
+    public async Task A_read_only_MySQL_is_told_to_load_the_clone_plugin()
+    {
+        await using var lab = await BinlogLab.CreateAsync("mysql");
+        var server = lab.StartShop();
+        server.Ask("set global super_read_only = on");
+
+        var error = await Assert.ThrowsAsync<HoldfastException>(() => lab.BackUpAsync(server));
+
+        Assert.Contains("plugin_load_add=mysql_clone.so", error.Hint);
+    }
+
+    [Fact, Slow]
+    public Task MariaDB_replays_a_statement_of_a_gigabyte() => ReplayLargeStatementAsync("mariadb");
+
+    [MySqlFact, Slow]
+    public Task MySQL_replays_a_statement_of_a_gigabyte() => ReplayLargeStatementAsync("mysql");
+
+    private static async Task ReplayLargeStatementAsync(string engine)
+    {
+        await using var lab = await BinlogLab.CreateAsync(engine);
+        var server = lab.StartShop("--binlog-format=row", "--innodb-doublewrite=0");
+        server.Ask($"insert into shop.orders values {string.Join(',', Enumerable.Repeat("(1, '')", 33))}");
+        await lab.BackUpAsync(server);
+        server.Ask(
+            "create table shop.files (content longblob); "
+                + "insert into shop.files select repeat('x', 1000000) from shop.orders a, shop.orders b"
+        );
+        await lab.SaveLogAsync(server);
+        Directory.Delete(server.Stop(ProcessSignal.Kill).Data, recursive: true);
+
+        var copy = (await lab.RestoreAsync(RecoveryTarget.Latest)).Start();
+
+        Assert.Equal("1089000000", copy.Ask("select sum(length(content)) from shop.files"));
+    }
+
     private static string Insert(int id) => $"insert into shop.orders values ({id}, '')";
 
     private static async Task SkipAsync(string engine)
