@@ -42,6 +42,21 @@ public sealed class PostgresBackupTests : IAsyncLifetime
 
     [Fact]
     [Slow]
+    public async Task A_new_file_system_is_an_empty_target()
+    {
+        _lab.Server.Ask("insert into orders (what) values ('kept')");
+        await _lab.BackupAsync("orders");
+        await _lab.LogAsync("orders");
+        var target = Directory.CreateDirectory($"{_lab.NewFolder()}/lost+found", UnixFileMode.UserRead).Parent!;
+
+        var restored = await _lab.RestoreAsync("orders", RecoveryTarget.Latest, target.FullName);
+
+        Assert.Contains(restored.Warnings, warning => warning.Contains("lost+found"));
+        Assert.Equal("1", _lab.StartOn(restored).Ask("select count(*) from orders where what = 'kept'"));
+    }
+
+    [Fact]
+    [Slow]
     public async Task An_empty_spool_secures_nothing_of_a_database_that_was_created_again()
     {
         await _lab.BackupAsync("orders");

@@ -43,9 +43,12 @@ internal sealed class BinlogBackup(
         var position = server is null ? null : await server.ReadPositionAsync(token);
         var isDurable = settings.IsDurable && (recorded is null || BinlogSettings.Of(recorded).IsDurable);
         var batch = ReadBatch(known, data, settings with { IsDurable = isDurable }, position, token);
-        var warning = server is null
-            ? $"The server of '{name}' is not running. Only its files were read."
-            : await SourceSettings.FindChangeAsync(known.Bases[^1].Facts, server, began, token);
+        var newest = known.Bases[^1];
+        var changes = server is null ? [] : await SourceSettings.FindChangesAsync(newest.Facts, server, began, token);
+        var warning =
+            server is null ? $"The server of '{name}' is not running. Only its files were read."
+            : changes.Count > 0 ? $"{SourceSettings.DescribeChanges(changes)} Take a base backup."
+            : null;
         if (batch.Ranges.Count == 0)
             return known.FindOpenGap() is { } gap ? throw BinlogRules.Error(gap) : await EndIdleAsync(warning, token);
 
@@ -66,6 +69,7 @@ internal sealed class BinlogBackup(
             [
                 .. ServerIdentity.FactsOf(data),
                 .. settings.Format(),
+                .. SourceSettings.FormatChanges(newest, changes),
                 .. BinlogFacts.Format(batch.Ranges, batch.Gtids),
                 DatabaseSnapshot.FormatDataTime(isBase: false, until),
             ],

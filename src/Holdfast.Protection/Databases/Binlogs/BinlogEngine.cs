@@ -66,6 +66,10 @@ public abstract class BinlogEngine : IDatabaseEngine
             ? path
             : program;
 
+    /// <summary>Whether the server has a connection to a primary that a base backup does not contain.</summary>
+    internal virtual Task<bool> LosesReplicationAsync(SqlClient client, CancellationToken token) =>
+        Task.FromResult(false);
+
     internal abstract string PositionQuery(string version);
 
     /// <summary>The options that make a server read its relay logs from a directory.</summary>

@@ -30,6 +30,8 @@ internal sealed class BinlogRestore(BinlogEngine engine, DatabaseRestoreRequest 
         )
             _warnings.Add(ServerIdentity.DescribeChange(earlier, plan.Base));
         _warnings.AddRange(DescribeSource(plan));
+        if (request.DryRun && selection.NeedsTables)
+            _warnings.Add("A dry run does not read the log, so it cannot check or list what would be skipped.");
         var owner = OwnerOf(plan.Base);
         var restored = ContainerOrigin.Explain(Describe(plan, entry, owner), owner);
         if (request.DryRun)
@@ -94,11 +96,21 @@ internal sealed class BinlogRestore(BinlogEngine engine, DatabaseRestoreRequest 
     private IEnumerable<string> DescribeSource(BinlogRestorePlan plan)
     {
         var facts = plan.Base.Facts;
-        string?[] replay = [SourceSettings.DescribeAssumption(facts, _options), .. facts.AllDetails(ReplayRisks.Fact)];
+        string?[] replay =
+        [
+            SourceSettings.DescribeAssumption(facts, _options),
+            SourceSettings.DescribeChanges(plan.Base, plan.Path.Select(stored => stored.Entry)),
+            .. facts.AllDetails(ReplayRisks.Fact),
+        ];
+        string?[] replacement =
+        [
+            .. SourceSettings.DescribeDirectories(facts),
+            SourceSettings.DescribeReplication(facts),
+        ];
         return
         [
             .. plan.Path.Count > 0 ? replay.OfType<string>() : [],
-            .. request.ReplaceSource ? SourceSettings.DescribeDirectories(facts) : [],
+            .. request.ReplaceSource ? replacement.OfType<string>() : [],
         ];
     }
 
@@ -156,6 +168,7 @@ internal sealed class BinlogRestore(BinlogEngine engine, DatabaseRestoreRequest 
         var socket = "--socket=" + Path.Combine(_folder, engine.Name + ".sock");
         string[] start =
         [
+            .. SourceSettings.EnvironmentOf(plan.Base.Facts, _options),
             engine.PathOf(engine.Programs.Server),
             .. RestoredServer.Arguments(_folder, owner),
             socket,

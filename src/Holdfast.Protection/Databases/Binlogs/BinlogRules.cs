@@ -116,7 +116,11 @@ internal sealed class BinlogRules : ILogRules
                 To = last.To,
                 IsClosed = last.IsClosed,
             };
-        return Rewrite(run[^1], BinlogFacts.Format(ranges, run.SelectMany(BinlogFacts.GtidsOf)));
+        var changes = run.SelectMany(log => log.Facts.Details).Where(detail => detail.Key == SourceSettings.ChangeFact);
+        return Rewrite(
+            run[^1],
+            [.. BinlogFacts.Format(ranges, run.SelectMany(BinlogFacts.GtidsOf)), .. changes.Distinct()]
+        );
     }
 
     public string EndOf(DatabaseSnapshot log) => Uri.EscapeDataString(BinlogFacts.RangesOf(log).Last().End.Format());

@@ -9,6 +9,8 @@ internal sealed partial class LoggedStatement
     private static readonly string[] Modifiers =
         "LOW_PRIORITY DELAYED HIGH_PRIORITY QUICK IGNORE INTO FROM TABLE TABLES IF NOT EXISTS".Split(' ');
 
+    private static readonly string[] AlteredParts = ["COLUMN", "INDEX", "KEY", "SYSTEM", "PARSER", "VALIDATION"];
+
     private static readonly SearchValues<string> EventWords = SearchValues.Create(
         ["EVENT", "DROP"],
         StringComparison.OrdinalIgnoreCase
@@ -26,17 +28,23 @@ internal sealed partial class LoggedStatement
 
     private string Next => _next.Groups["token"].Value;
 
-    /// <summary>The first table that a statement changes; null if it names none.</summary>
+    /// <summary>The first table that a statement changes, or all that it drops or renames.</summary>
     /// <param name="schema">Its default database.</param>
-    public static string? TableOf(string schema, string text)
+    public static List<string> TablesOf(string schema, string text)
     {
         var statement = new LoggedStatement(schema, text);
-        var hasTable =
-            statement.Take("INSERT", "REPLACE", "UPDATE", "DELETE", "TRUNCATE")
-            || (statement.Take("LOAD") && statement.SkipPast("TABLE"))
-            || (statement.TakeVerb() is not null && statement.Take("TABLE", "TABLES"));
+        var verb = statement.TakeVerb();
+        var hasTable = verb is null
+            ? statement.Take("INSERT", "REPLACE", "UPDATE", "DELETE", "TRUNCATE")
+                || (statement.Take("LOAD") && statement.SkipPast("TABLE"))
+            : statement.Take("TABLE", "TABLES");
+        if (!hasTable)
+            return [];
         statement.SkipAll(Modifiers);
-        return hasTable ? statement.TakeName() : null;
+        List<string> tables = [statement.TakeName()];
+        while (verb is "DROP" or "RENAME" or "ALTER" && statement.SkipToTable(verb))
+            tables.Add(statement.TakeName());
+        return [.. tables.Distinct()];
     }
 
     /// <summary>Null unless the statement changes a scheduled event or drops a database.</summary>
@@ -54,6 +62,18 @@ internal sealed partial class LoggedStatement
         }
 
         return verb is not null && statement.Take("EVENT") ? statement.ReadEvent(verb) : null;
+    }
+
+    private bool SkipToTable(string verb)
+    {
+        while (verb == "ALTER" ? SkipPast("RENAME", "WITH") : SkipPast(",", "TO"))
+        {
+            // In an ALTER: RENAME [TO] name, or EXCHANGE PARTITION p WITH TABLE name.
+            if (verb != "ALTER" || Take("TO", "AS", "TABLE") || !Take(AlteredParts))
+                return true;
+        }
+
+        return false;
     }
 
     private EventChange ReadEvent(string verb)
@@ -127,11 +147,11 @@ internal sealed partial class LoggedStatement
             continue;
     }
 
-    private bool SkipPast(string word)
+    private bool SkipPast(params string[] words)
     {
         for (; Next != ""; _next = _next.NextMatch())
         {
-            if (Take(word))
+            if (Take(words))
                 return true;
         }
 

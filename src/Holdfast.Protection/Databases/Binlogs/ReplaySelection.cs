@@ -5,6 +5,8 @@ internal sealed class ReplaySelection
 {
     private readonly HashSet<string> _skipped;
     private readonly List<StagedTransaction> _undecided = [];
+    private readonly Dictionary<string, StagedTransaction> _skippedStatements = [];
+    private readonly List<StagedTransaction> _entangled = [];
     private bool _isInRun;
 
     /// <exception cref="HoldfastException"><c>database.skip-invalid</c></exception>
@@ -46,7 +48,7 @@ internal sealed class ReplaySelection
         _undecided.Clear();
     }
 
-    /// <summary>Refuses a skip that has no effect, because it may be mistyped.</summary>
+    /// <summary>Refuses a skip that has no effect, because it may be mistyped, or one that hits other tables.</summary>
     /// <param name="start">Where the base backup ends.</param>
     /// <exception cref="HoldfastException"><c>database.skip-invalid</c></exception>
     public void RequireSkipsAfter(BinlogPosition? start)
@@ -57,6 +59,12 @@ internal sealed class ReplaySelection
                 $"The transaction {id} cannot be skipped, because it is not between the base backup and the target.",
                 "Check its ID, or choose an earlier base backup with --base."
             );
+        if (start is not null && _entangled.Find(one => start.IsBefore(one.End)) is { } shared)
+            throw Invalid(
+                $"--skip-table would also skip the changes to the other tables of {shared}, which is one statement.",
+                $"Skip the failing transactions with --skip-gtid instead. Or add --skip-gtid {shared.Id}, and repeat "
+                    + "that statement yourself."
+            );
     }
 
     /// <summary>Returns a warning for everything that the replay leaves out.</summary>
@@ -66,7 +74,11 @@ internal sealed class ReplaySelection
             .. Tables.Select(table =>
                 table.Value is { } last
                     ? $"The replay skipped all changes to {table.Key}. The last one is {last}."
-                    : $"The replay skipped all changes to {table.Key}, but no transaction names that table."
+                    : $"--skip-table {table.Key} had no effect that the log shows. Check the name."
+            ),
+            .. _skippedStatements.Select(table =>
+                $"Changes to {table.Key} were logged as statements, such as {table.Value.Id}. Whatever they or their "
+                + "triggers changed in other tables was skipped too."
             ),
             .. _undecided is [var first, ..] ? [DescribeUndecided(first, _undecided[^1])] : (string[])[],
         ];
@@ -83,7 +95,7 @@ internal sealed class ReplaySelection
 
     // MariaDB takes a comma for the end of a name.
     private static string RequireTable(string text) =>
-        text.Split('.') is [[_, ..], [_, ..]] && !text.Any(letter => letter == ',' || char.IsControl(letter))
+        text.Split('.', 2) is [[_, ..], [_, ..]] && !text.Any(letter => letter == ',' || char.IsControl(letter))
             ? text
             : throw Invalid($"'{text}' does not name one table.", "Write DATABASE.TABLE.");
 
@@ -110,5 +122,11 @@ internal sealed class ReplaySelection
             EventChanges.Add(transaction);
         foreach (var table in transaction.Tables.Where(Tables.ContainsKey))
             Tables[table] = transaction;
+        foreach (var tables in transaction.Statements.Where(tables => tables.Any(Tables.ContainsKey)))
+        {
+            _skippedStatements[tables.First(Tables.ContainsKey)] = transaction;
+            if (!tables.All(Tables.ContainsKey))
+                _entangled.Add(transaction);
+        }
     }
 }

@@ -20,6 +20,14 @@ internal sealed class RestoredServer(BinlogEngine engine, TemporaryServer server
         union all select name from mysql.func
         """;
 
+    private const string Versioning = """
+        select table_name, exists (
+            select 1 from information_schema.columns c
+            where (c.table_schema, c.table_name) = (t.table_schema, t.table_name)
+            and generation_expression = 'ROW START' and data_type = 'bigint')
+        from information_schema.tables t where table_type = 'SYSTEM VERSIONED' and table_schema =
+        """;
+
     private static readonly TimeSpan StartLimit = TimeSpan.FromHours(1);
 
     public string ReachedPoint => reached;
@@ -124,7 +132,9 @@ internal sealed class RestoredServer(BinlogEngine engine, TemporaryServer server
                 ErrorKind.Conflict,
                 "database.recovery-failed",
                 $"The temporary server for '{name}' did not start: {cause}",
-                "Check that the server's version matches the backup, or choose another base with --base."
+                restored.Target.Replay.ServerOptions.Count > 0
+                    ? "Check each --server-option."
+                    : "Check that the server's version matches the backup, or choose another base with --base."
             );
     }
 
@@ -142,7 +152,7 @@ internal sealed class RestoredServer(BinlogEngine engine, TemporaryServer server
             );
     }
 
-    public Task DumpAsync(DatabaseDumpRequest request, CancellationToken cancellationToken)
+    public async Task DumpAsync(DatabaseDumpRequest request, CancellationToken cancellationToken)
     {
         if (!request.AsText)
             throw new HoldfastException(
@@ -151,10 +161,14 @@ internal sealed class RestoredServer(BinlogEngine engine, TemporaryServer server
                 "MariaDB and MySQL dumps are always SQL text.",
                 "Omit --custom."
             );
+        var versioning = await client.QueryAsync(Versioning + SqlClient.Literal(request.Database), cancellationToken);
+        var clocks = versioning.Where(row => request.Tables.Count == 0 || request.Tables.Contains(row[0])).ToList();
         string[] arguments =
         [
             .. client.Login,
             .. engine.DumpOptions,
+            // The program refuses a history that is kept by transaction ID.
+            .. clocks.Count > 0 && clocks.TrueForAll(row => row[1] == "0") ? ["--loose-dump-history"] : (string[])[],
             "--single-transaction",
             "--triggers",
             "--hex-blob",
@@ -164,7 +178,7 @@ internal sealed class RestoredServer(BinlogEngine engine, TemporaryServer server
             request.Database,
             .. request.Tables,
         ];
-        return DatabaseProgram.WriteAsync(
+        await DatabaseProgram.WriteAsync(
             client.Site,
             engine.PathOf(engine.Programs.Dump),
             arguments,

@@ -5,6 +5,9 @@ namespace Holdfast.Protection.Databases.Binlogs;
 /// <summary>What a base backup records of its server's settings, and how a restore applies it (ADR 167).</summary>
 internal static partial class SourceSettings
 {
+    public const string ChangeFact = "changed-setting";
+
+    private const string ReplicaFact = "is-replica";
     private const string Prefix = "setting-";
     private const string PluginFact = "plugin";
     private const string DirectoryFact = "outside-directory";
@@ -73,8 +76,10 @@ internal static partial class SourceSettings
     {
         var zone = await ServerTimeZone.IdentifyAsync(server.Client, engine.Options.Time.GetUtcNow(), token);
         var plugins = await server.Client.QueryAsync(Plugins, token);
+        var isReplica = await engine.LosesReplicationAsync(server.Client, token);
         return
         [
+            .. isReplica ? [KeyValuePair.Create(ReplicaFact, "yes")] : (KeyValuePair<string, string>[])[],
             .. from name in engine.RecordedSettings.Concat(Unlogged)
             where server.Has(name)
             select KeyValuePair.Create(Prefix + name, server[name]),
@@ -88,8 +93,8 @@ internal static partial class SourceSettings
         ];
     }
 
-    /// <summary>Returns a warning if a replay from the base backup would no longer run like the server.</summary>
-    public static async Task<string?> FindChangeAsync(
+    /// <summary>Names the settings that differ from those of the base backup, and so from those of a replay.</summary>
+    public static async Task<List<string>> FindChangesAsync(
         DatabaseFacts backup,
         LiveServer server,
         DateTimeOffset now,
@@ -99,16 +104,44 @@ internal static partial class SourceSettings
         var changed = Unlogged.Where(name => backup.Detail(Prefix + name) is { } was && was != server[name]).ToList();
         if (ZoneOf(backup, ReplayOptions.None) is { } zone)
             changed.AddRange(await ServerTimeZone.HasAsync(server.Client, zone, now, token) ? [] : ["the time zone"]);
-        return changed.Count == 0
-            ? null
-            : $"Since the last base backup, {string.Join(" and ", changed)} changed, so a replay may give other "
-                + "results than the server had. Take a base backup.";
+        return changed;
     }
+
+    /// <summary>The facts with which a log records changes since a base backup.</summary>
+    public static IEnumerable<KeyValuePair<string, string>> FormatChanges(
+        DatabaseSnapshot backup,
+        List<string> names
+    ) => names.Select(name => KeyValuePair.Create(ChangeFact, $"{backup.Snapshot.LastingId[..8]} {name}"));
+
+    /// <summary>Returns a warning if the logs record changes since a base backup.</summary>
+    public static string? DescribeChanges(DatabaseSnapshot backup, IEnumerable<DatabaseSnapshot> logs) =>
+        DescribeChanges([
+            .. (
+                from change in logs.SelectMany(log => log.Facts.AllDetails(ChangeFact))
+                let parts = change.Split(' ', 2)
+                where backup.Snapshot.LastingId.StartsWith(parts[0], StringComparison.Ordinal)
+                select ControlCharacters.EscapeLine(parts[^1])
+            ).Distinct(),
+        ]);
+
+    public static string? DescribeChanges(List<string> names) =>
+        names.Count == 0
+            ? null
+            : $"Since the base backup, {string.Join(" and ", names)} changed, so a replay may give other results than "
+                + "the server had.";
 
     /// <summary>Null for the zone of this machine.</summary>
     public static string? ZoneOf(DatabaseFacts backup, ReplayOptions options) =>
         options.ServerOptions.LastOrDefault(IsZone)?[ZoneOption.Length..]
         ?? (backup.Detail(ZoneFact) is { Length: > 0 } zone ? zone : null);
+
+    /// <summary>What a command needs before it to start a server in the source's zone.</summary>
+    public static string[] EnvironmentOf(DatabaseFacts backup, ReplayOptions options) =>
+        ZoneOf(backup, options) is { } name
+        && TimeZoneInfo.TryFindSystemTimeZoneById(name, out var zone)
+        && !zone.HasSameRules(TimeZoneInfo.Local)
+            ? ["env", $"TZ={name}"]
+            : [];
 
     /// <summary>The lines for the option file. A recorded value must add neither another option nor a path.</summary>
     public static IEnumerable<string> OptionsOf(BinlogEngine engine, DatabaseFacts backup, ReplayOptions options) =>
@@ -137,9 +170,12 @@ internal static partial class SourceSettings
                 throw Invalid(option, "it is not NAME or NAME=VALUE", "Write it as in my.cnf, without leading dashes.");
             if (Filter().IsMatch(option))
                 throw Invalid(option, "it could skip changes unnoticed", "Use --skip-gtid or --skip-table.");
+            if (option.StartsWith("datadir", StringComparison.Ordinal))
+                throw Invalid(option, "the target is the data directory", "Use --target.");
         }
 
-        if (hasLog && ZoneOf(backup, options) is { } zone && !ServerTimeZone.IsInstalled(zone))
+        var needsZone = hasLog || options.ServerOptions.Any(IsZone);
+        if (needsZone && ZoneOf(backup, options) is { } zone && !ServerTimeZone.IsInstalled(zone))
             throw new HoldfastException(
                 ErrorKind.Unavailable,
                 "database.time-zone-missing",
@@ -167,6 +203,12 @@ internal static partial class SourceSettings
         from setting in backup.AllDetails(DirectoryFact)
         select $"The source has {setting}, but those files are restored into the data directory. "
             + "Remove that setting before you start the server, or replace the files there with the restored ones.";
+
+    public static string? DescribeReplication(DatabaseFacts backup) =>
+        backup.Detail(ReplicaFact) is null
+            ? null
+            : "The source was a replica, and its backup lacks the connection to its primary. To replicate again, run "
+                + "CHANGE MASTER with master_use_gtid = slave_pos. That position has been restored.";
 
     private static bool IsZone(string option) => option.StartsWith(ZoneOption, StringComparison.Ordinal);
 

@@ -4,6 +4,8 @@ namespace Holdfast.Protection.Databases.Binlogs;
 /// <param name="File">The name that the source gave the file.</param>
 internal sealed record StagedTransaction(string File, BinlogTransaction Logged)
 {
+    private const int TablesNamed = 10;
+
     public BinlogPosition Start => new(File, "", Logged.Start);
 
     public BinlogPosition End => new(File, "", Logged.End);
@@ -11,8 +13,11 @@ internal sealed record StagedTransaction(string File, BinlogTransaction Logged)
     /// <summary>Gets how an administrator names it.</summary>
     public string Id => Logged.Gtid?.ToString() ?? Start.ToString();
 
-    /// <summary>Gets the first tables that it changes, as far as the log names them.</summary>
+    /// <summary>Gets the tables that it changes, as far as the log names them.</summary>
     public IReadOnlyList<string> Tables { get; init; } = [];
+
+    /// <summary>Gets the tables of each change that is logged as a statement, and not as rows.</summary>
+    public IReadOnlyList<IReadOnlyList<string>> Statements { get; init; } = [];
 
     /// <summary>Gets whether the source had received it from another server.</summary>
     public bool IsReplicated { get; init; }
@@ -21,5 +26,7 @@ internal sealed record StagedTransaction(string File, BinlogTransaction Logged)
 
     public override string ToString() =>
         $"{(Logged.Gtid is null ? "transaction" : "GTID")} {Id} (committed at {BinlogRestorePlan.Format(Logged.Time)}"
-        + $"{(Tables.Count == 0 ? "" : ", changing ")}{ControlCharacters.EscapeLine(string.Join(", ", Tables))})";
+        + (Tables.Count == 0 ? "" : ", changing ")
+        + ControlCharacters.EscapeLine(string.Join(", ", Tables.Take(TablesNamed)))
+        + (Tables.Count > TablesNamed ? $" and {Tables.Count - TablesNamed} more)" : ")");
 }

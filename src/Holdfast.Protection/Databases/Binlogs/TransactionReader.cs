@@ -4,9 +4,8 @@ namespace Holdfast.Protection.Databases.Binlogs;
 /// <param name="findsTables">Whether to look for tables, which costs time for every statement.</param>
 internal sealed class TransactionReader(string file, bool findsTables, Action<StagedTransaction> onTransaction)
 {
-    private const int MaxTables = 10;
-
     private readonly List<string> _tables = [];
+    private readonly List<List<string>> _statements = [];
     private EventChange? _change;
     private BinlogScanner? _scanner;
     private long _end;
@@ -23,13 +22,16 @@ internal sealed class TransactionReader(string file, bool findsTables, Action<St
     private void OnStatement(string schema, string text)
     {
         _change ??= LoggedStatement.EventChangeOf(schema, text);
-        if (findsTables && LoggedStatement.TableOf(schema, text) is { } table)
-            Add(table);
+        if (!findsTables || LoggedStatement.TablesOf(schema, text) is not [_, ..] tables)
+            return;
+        tables.ForEach(Add);
+        if (!_statements.Exists(tables.SequenceEqual))
+            _statements.Add(tables);
     }
 
     private void Add(string table)
     {
-        if (_tables.Count < MaxTables && !_tables.Contains(table))
+        if (!_tables.Contains(table))
             _tables.Add(table);
     }
 
@@ -41,12 +43,14 @@ internal sealed class TransactionReader(string file, bool findsTables, Action<St
                 new(file, transaction)
                 {
                     Tables = [.. _tables],
+                    Statements = [.. _statements],
                     IsReplicated = isReplicated,
                     EventChange = _change is null ? null : _change with { IsReplicated = isReplicated },
                 }
             );
         _end = Math.Max(_end, transaction.End);
         _tables.Clear();
+        _statements.Clear();
         _change = null;
     }
 }

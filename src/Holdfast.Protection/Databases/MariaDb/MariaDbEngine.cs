@@ -42,6 +42,13 @@ public sealed class MariaDbEngine(DatabaseOptions options) : BinlogEngine(option
 
     internal override string ReplicaQuery => "show global status where variable_name = 'Slaves_running' and value > 0";
 
+    // The first query finds stopped connections too, but needs a privilege that a backup does not.
+    internal override async Task<bool> LosesReplicationAsync(SqlClient client, CancellationToken token) =>
+        (
+            (await client.TryQueryAsync("show all slaves status", token)).Rows
+            ?? await client.QueryAsync(ReplicaQuery, token)
+        ).Count > 0;
+
     internal override string PositionQuery(string version) => "show master status";
 
     // By default, a replayed CREATE TABLE replaces a table. A DROP TABLE is logged with its unknown tables (1051).
@@ -134,7 +141,7 @@ public sealed class MariaDbEngine(DatabaseOptions options) : BinlogEngine(option
             "database.prepare-failed",
             cancellationToken
         );
-        return lines;
+        return [.. lines, $"ignore_db_dirs={RestoreFiles.LostAndFound}"];
     }
 
     internal override async Task<string[]?> ReadBasePositionAsync(

@@ -31,6 +31,11 @@ public sealed class ReplayTests
         server.Stop().Zone = "Asia/Tokyo";
         var warning = (await lab.SaveLogAsync(server.Start("--default-week-format=3"))).Warning;
         Assert.Contains("default_week_format and the time zone changed", warning);
+
+        server.Ask(Insert(1));
+        await lab.SaveLogAsync(server);
+        await lab.RestoreAsync(RecoveryTarget.Latest);
+        Assert.Contains(lab.Warnings, line => line.Contains("default_week_format and the time zone changed"));
     }
 
     [Fact, Slow]
@@ -38,7 +43,7 @@ public sealed class ReplayTests
     {
         await using var lab = await BinlogLab.CreateAsync("mariadb");
         var server = lab.StartShop();
-        server.Ask("set global gtid_slave_pos = '5-7-10,6-8-3'");
+        server.Ask("set global gtid_slave_pos = '5-7-10,6-8-3'; change master to master_host = '127.0.0.1'");
         await lab.BackUpAsync(server);
         server.Ask($"{Insert(1)}; set server_id = 7, gtid_domain_id = 5, gtid_seq_no = 11; {Insert(2)}");
         await lab.SaveLogAsync(server);
@@ -48,6 +53,7 @@ public sealed class ReplayTests
 
         Assert.Equal(("1,2", "5-7-11,6-8-3"), (copy.Ask(Orders), copy.Ask("select @@gtid_slave_pos")));
         Assert.Equal("", copy.Ask("show slave status"));
+        Assert.Contains("CHANGE MASTER", Assert.Single(lab.Warnings));
     }
 
     [MySqlFact, Slow]
@@ -109,22 +115,69 @@ public sealed class ReplayTests
         Assert.Equal("1,2", (await lab.RestoreAsync(RecoveryTarget.Latest)).Start().Ask(Orders));
     }
 
-    [Fact, Slow]
-    public async Task A_replay_has_the_plugins_of_the_source_and_names_its_other_directories()
+    [MySqlFact, Slow]
+    public async Task A_replay_has_the_plugins_of_the_source()
     {
-        await using var lab = await BinlogLab.CreateAsync("mariadb");
-        string[] options = ["--plugin-load-add=ha_archive", $"--innodb-log-group-home-dir={lab.Folder}"];
-        var server = lab.StartShop().Stop();
-        File.Move($"{server.Data}/ib_logfile0", $"{lab.Folder}/ib_logfile0");
-        PostgresServer.Run("chown", "nobody", $"{lab.Folder}/ib_logfile0");
-        await lab.BackUpAsync(server.Start(options));
-        server.Ask("create table shop.old (id int) engine = ARCHIVE; insert into shop.old values (7)");
+        const string Plugin = "--plugin-load-add=mypluglib.so";
+        await using var lab = await BinlogLab.CreateAsync("mysql");
+        var server = lab.StartShop(Plugin);
+        await lab.BackUpAsync(server);
+        server.Ask("alter table shop.orders add fulltext (note) with parser simple_parser");
         await lab.SaveLogAsync(server);
 
-        var copy = (await lab.RestoreAsync(RecoveryTarget.Latest, replace: true)).Start(options[0]);
+        var copy = (await lab.RestoreAsync(RecoveryTarget.Latest)).Start(Plugin);
 
-        Assert.Equal("7", copy.Ask("select id from shop.old"));
+        Assert.Contains("simple_parser", copy.Ask("show create table shop.orders"));
+    }
+
+    [Fact, Slow]
+    public async Task A_replacement_is_warned_of_the_sources_other_directories()
+    {
+        await using var lab = await BinlogLab.CreateAsync("mariadb");
+        var server = lab.StartShop().Stop();
+        File.Move($"{server.Data}/ib_logfile0", $"{lab.Folder}/ib_logfile0");
+        await lab.BackUpAsync(server.Start($"--innodb-log-group-home-dir={lab.Folder}"));
+
+        await lab.RestoreAsync(RecoveryTarget.Immediate, replace: true);
+
         Assert.Contains($"innodb_log_group_home_dir={lab.Folder}", Assert.Single(lab.Warnings));
+    }
+
+    [Fact, Slow]
+    public async Task A_skipped_table_takes_no_other_table_with_it()
+    {
+        await using var lab = await BinlogLab.CreateAsync("mariadb");
+        var server = lab.StartShop();
+        server.Ask("create table shop.cache (id int)");
+        await lab.BackUpAsync(server);
+        server.Ask("use shop; rename table cache to old, orders to new");
+        await lab.SaveLogAsync(server);
+
+        var restore = lab.RestoreAsync(RecoveryTarget.Latest with { Replay = new([], ["shop.cache"], []) });
+
+        Assert.Contains("shop.orders", (await Assert.ThrowsAsync<HoldfastException>(() => restore)).Message);
+    }
+
+    [Fact, Slow]
+    public async Task The_dump_of_a_versioned_table_has_its_history()
+    {
+        await using var lab = await BinlogLab.CreateAsync("mariadb");
+        var server = lab.StartShop();
+        server.Ask($"alter table shop.orders add system versioning; {Insert(1)}; update shop.orders set id = 2");
+        await lab.BackUpAsync(server);
+        DatabaseDumpRequest request = new("shop", $"{lab.Folder}/dump.sql") { AsText = true };
+
+        await lab.Rehearsal.DumpAsync(
+            await lab.ChainAsync(),
+            RecoveryTarget.Immediate,
+            null,
+            request,
+            lab.Folder,
+            default
+        );
+
+        server.Try($"use shop; {await File.ReadAllTextAsync($"{lab.Folder}/dump.sql")}");
+        Assert.Equal("1,2", server.Ask($"{Orders} for system_time all"));
     }
 
     [MySqlFact, Slow]
@@ -191,7 +244,9 @@ public sealed class ReplayTests
         {
             using var copy = await RestoreAsync(options);
             Assert.Equal("1,2,3", copy.Start().Ask(Orders));
-            Assert.Contains(bad, Assert.Single(lab.Warnings));
+            Assert.All(lab.Warnings, warning => Assert.Contains(bad, warning));
+            // MariaDB logs the insert as a statement, which is a second warning.
+            Assert.Equal(server.IsMySql || options.SkipTables.Count == 0 ? 1 : 2, lab.Warnings.Count);
         }
 
         Task<BinlogServer> RestoreAsync(ReplayOptions options) =>
