@@ -20,18 +20,38 @@ internal static class BlockDevices
     }
 
     /// <summary>Returns the path of the device (or image) that is declared, or null when there is none here.</summary>
-    public static async Task<string?> FindAsync(string device, CancellationToken cancellationToken)
+    /// <remarks>Of several with one UUID, it prefers a mounted one. A writer needs <see cref="ListAsync"/>.</remarks>
+    public static async Task<string?> FindAsync(string device, CancellationToken cancellationToken) =>
+        await ListAsync(device, cancellationToken) switch
+        {
+            [] => null,
+            [var only] => only,
+            var all => all.Find(IsMounted) ?? all[0],
+        };
+
+    /// <summary>Returns every device that a declaration names. There are several if a disk was cloned.</summary>
+    public static async Task<List<string>> ListAsync(string device, CancellationToken cancellationToken)
     {
-        if (IscsiLun.Parse(device) is { } lun) return IscsiInitiator.FindAny(lun);
-        if (!IsUuid(device, out var uuid)) return File.Exists(device) ? device : null;
+        if (IscsiLun.Parse(device) is { } lun) return IscsiInitiator.FindAny(lun) is { } session ? [session] : [];
+        if (!IsUuid(device, out var uuid)) return File.Exists(device) ? [device] : [];
 
         // udev keeps this link when it runs; without it blkid looks at every device, which takes milliseconds more.
         var link = Path.Combine("/dev/disk/by-uuid", uuid);
-        if (File.Exists(link) && Resolve(link) is var target && HasUuid(target, uuid)) return target;
+        if (File.Exists(link) && Resolve(link) is var target && HasUuid(target, uuid))
+            return Among(target, DiskClones.ListKnownToUdev(uuid));
 
         // With -U, blkid ignores '-c /dev/null' and trusts its cache, which may describe the device that had a name before.
-        return await AskAsync("blkid", ["-U", uuid], cancellationToken, new() { ["BLKID_FILE"] = "/dev/null" });
+        Dictionary<string, string?> noCache = new() { ["BLKID_FILE"] = "/dev/null" };
+        if (await AskAsync("blkid", ["-U", uuid], cancellationToken, noCache) is not { } found) return [];
+        var all = await AskAsync("blkid", ["-t", device, "-o", "device"], cancellationToken, noCache);
+        return Among(found, all?.Split('\n') ?? []);
+
+        List<string> Among(string first, IEnumerable<string> others) =>
+            [first, .. DiskClones.OthersThan(first, others).Where(other => DiskClones.IsWhole(other, uuid))];
     }
+
+    public static bool IsMounted(string device) =>
+        NumberOf(device) is { } number && MountTable.Read().Any(mount => mount.DeviceNumber == number);
 
     /// <summary>The type of a file system that <see cref="DiskHeader"/> does not know, by blkid; null when there is none.</summary>
     public static Task<string?> FileSystemTypeAsync(string device, CancellationToken cancellationToken) =>

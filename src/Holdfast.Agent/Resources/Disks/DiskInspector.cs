@@ -19,16 +19,26 @@ public static class DiskInspector
     private static readonly string[] StablePrefixes = ["dm-uuid-", "wwn-", "nvme-eui.", "nvme-uuid.", "md-uuid-"];
 
     /// <param name="device"><c>UUID=…</c>, a block device or an image file.</param>
-    /// <exception cref="HoldfastException">Codes <c>disk.not-found</c>, <c>disk.unreadable</c>.</exception>
+    /// <exception cref="HoldfastException">Codes <c>disk.*</c>.</exception>
     public static async Task<DiskFacts> InspectAsync(string device, CancellationToken cancellationToken)
     {
-        var path = await BlockDevices.FindAsync(device, cancellationToken)
-            ?? throw new HoldfastException(
+        var path = await BlockDevices.ListAsync(device, cancellationToken) switch
+        {
+            [] => throw new HoldfastException(
                 ErrorKind.NotFound,
                 "disk.not-found",
                 $"There is no device {device}.",
                 "List the devices with 'lsblk --fs'."
-            );
+            ),
+            [var only] => only,
+            var all when all.FindAll(BlockDevices.IsMounted) is [var mounted] => mounted,
+            var all => throw new HoldfastException(
+                ErrorKind.Conflict,
+                "disk.ambiguous",
+                $"{DiskClones.Describe(device, all)}.",
+                "Detach the clone, or name the disk by its path."
+            ),
+        };
         try
         {
             if (DiskRecords.NameIn(path) is not null && ReadSecondary(path) is { } secondary)

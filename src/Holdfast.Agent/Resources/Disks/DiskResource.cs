@@ -40,7 +40,7 @@ internal sealed partial class DiskResource(ResourceContext context, string tag) 
         await PromoteAsync(cancellationToken);
         if (IsHeld) await WriteBackAsync(cancellationToken);
 
-        var path = lun ?? await BlockDevices.FindAsync(Device, cancellationToken)
+        var path = lun ?? await FindOwnAsync(cancellationToken)
             ?? throw ResourceFailure.Of("disk-missing", $"Node {context.Node} has no device {Device}.", "Run 'lsblk --fs' on that node, and check its cables and paths.");
         var header = await ReadHeaderWithUuidAsync(path, cancellationToken);
         if (context.DataGuard is { } guard)
@@ -97,6 +97,16 @@ internal sealed partial class DiskResource(ResourceContext context, string tag) 
         : await _lock.CheckAsync(mount.Device, cancellationToken) is { } taken ? taken
         : mount.IsReadOnly && !Options("").Split(',').Contains("ro") ? $"the kernel remounted {Target} read-only; the disk or file system may be damaged"
         : null;
+
+    private async Task<string?> FindOwnAsync(CancellationToken cancellationToken) =>
+        await BlockDevices.ListAsync(Device, cancellationToken) is [_, ..] devices
+            ? DiskClones.FindOwn(devices, context.Role.Name.Value, context.Warrant.Epoch)
+                ?? throw ResourceFailure.Of(
+                    "disk-ambiguous",
+                    $"On node {context.Node}, {DiskClones.Describe(Device, devices)}, and their claims do not show "
+                        + "which one the role used last.",
+                    "Detach the clone, give it another UUID, or name the role's disk by a link in /dev/disk/by-id.")
+            : null;
 
     private async Task PromoteAsync(CancellationToken cancellationToken)
     {
@@ -225,7 +235,7 @@ internal sealed partial class DiskResource(ResourceContext context, string tag) 
 
     private async Task ReleaseAsync(CancellationToken cancellationToken)
     {
-        if ((Iscsi is null ? await BlockDevices.FindAsync(Device, cancellationToken) : Iscsi.Device) is not { } path) return;
+        if ((Iscsi is null ? await FindOwnAsync(cancellationToken) : Iscsi.Device) is not { } path) return;
 
         var header = ReadHeader(path);
         if (header.Claim is ClaimArea.Held { Claim: { State: ClaimState.Claimed } claim }
