@@ -11,5 +11,6 @@ internal static class ClusterSelectors
         {
             Cluster = cluster.Id,
             Predecessors = cluster.Predecessors.DistinctBy(one => one.Id).ToDictionary(one => one.Id, one => one.Until),
+            Forks = cluster.Forks.ToHistory(),
         };
 }

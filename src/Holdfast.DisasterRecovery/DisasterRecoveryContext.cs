@@ -93,7 +93,7 @@ internal sealed class DisasterRecoveryContext : IDisposable
 
     /// <summary>The selector for a cluster's data, with <see cref="AsOf"/>.</summary>
     public SnapshotSelector SelectorFor(ClusterLayout cluster) =>
-        cluster.SelectorAt(Time.GetUtcNow()) with
+        cluster.SelectorAt(Time.GetUtcNow()).WithForksIn(_snapshots ?? []) with
         {
             AsOf = AsOf,
         };
@@ -128,6 +128,35 @@ internal sealed class DisasterRecoveryContext : IDisposable
         var snapshot = await SelectManifestAsync(ClusterChoice, AsOf, cancellationToken)
             ?? throw Manifests.NotFound(ClusterChoice);
         return (snapshot, await ManifestStore.ReadAsync(Vault, snapshot, cancellationToken));
+    }
+
+    /// <summary>
+    /// The manifest for a rebuild. It is that of a predecessor if the chosen cluster has none at <see cref="AsOf"/>,
+    /// or is itself the cluster that is rebuilt again.
+    /// </summary>
+    /// <exception cref="HoldfastException">Codes <c>manifest.*</c>.</exception>
+    public async Task<(Snapshot Snapshot, StoredManifest Manifest)> RequireManifestToRebuildAsync(
+        ClusterLayout local,
+        CancellationToken cancellationToken
+    )
+    {
+        var id = await Manifests.FindClusterAsync(ClusterChoice, Time.GetUtcNow(), cancellationToken);
+        var selector = new SnapshotSelector(Time.GetUtcNow()) { Cluster = id, AsOf = AsOf };
+        var snapshots = await SnapshotsAsync(cancellationToken);
+        if (id is not null && (id == local.Id || ManifestStore.Select(snapshots, selector).Snapshot is null))
+        {
+            var layout = id == local.Id ? local : (await FindManifestAsync(id, cancellationToken))?.Layout;
+            var former = layout?.Predecessors.FirstOrDefault(one =>
+                !(AsOf > one.Until)
+                && ManifestStore.Select(snapshots, selector with { Cluster = one.Id }).Snapshot is not null
+            );
+            selector = selector with { Cluster = former?.Id ?? id };
+        }
+
+        var snapshot = id is null ? null : await Manifests.SelectAsync(selector, cancellationToken);
+        return snapshot is null
+            ? throw Manifests.NotFound(ClusterChoice)
+            : (snapshot, await ManifestStore.ReadAsync(Vault, snapshot, cancellationToken));
     }
 
     /// <summary>Fixes the manifest of a cluster that is restored from it, and so accepts only its certificate.</summary>

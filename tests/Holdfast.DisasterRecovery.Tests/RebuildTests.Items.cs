@@ -62,12 +62,9 @@ public sealed partial class RebuildTests
     }
 
     [Theory]
-    [InlineData(true, 0)]
-    [InlineData(false, 1)]
-    public void A_disk_without_a_snapshot_is_created_for_a_database_but_not_for_some_files(
-        bool isDatabase,
-        int blockers
-    )
+    [InlineData(1 << 20, 0)]
+    [InlineData(1 << 30, 1)]
+    public void A_disk_without_a_snapshot_is_created_for_the_data_that_fits_on_it(long bytes, int blockers)
     {
         var facts = Facts(Blank, Mapping);
         var disk = facts.Disks[0].First with
@@ -76,12 +73,15 @@ public sealed partial class RebuildTests
             Content = null,
             Recorded = Blank with { Content = "ext4" },
         };
-        var kind = isDatabase ? RebuildItemKind.Database : RebuildItemKind.Files;
-        RebuildItem item = new(kind, "/srv/files/part", "job") { Volume = disk.Volume };
+        RebuildItem item = new(RebuildItemKind.Files, "/srv/files/part", "job")
+        {
+            Volume = disk.Volume,
+            Content = new(IsImage: false, "/srv/files/part", bytes),
+        };
 
         var role = DiskSurvey.AllowEmpty(new([disk], "/copy"), [item], facts.Manifest);
 
-        Assert.Equal(blockers, RebuildPlanner.Plan(facts with { Disks = [role] }).Blockers.Count);
+        Assert.Equal(blockers, RebuildPlanner.Plan(facts with { Disks = [role], Items = [item] }).Blockers.Count);
     }
 
     [Fact]

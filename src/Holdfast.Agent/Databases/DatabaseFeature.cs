@@ -3,6 +3,7 @@ using Holdfast.Agent.Operations;
 using Holdfast.Agent.Resources.Postgres;
 using Holdfast.Agent.Roles;
 using Holdfast.Agent.Status;
+using Holdfast.Agent.Vaults;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Replication;
 using Holdfast.Contracts.Databases;
@@ -15,7 +16,8 @@ internal sealed class DatabaseFeature(
     NodeContext node,
     OperationsFeature operations,
     RoleFeature roles,
-    StatusFeature status
+    StatusFeature status,
+    VaultFeature vaults
 ) : IAgentFeature
 {
     public void AddLoops(NodeLoops loops) =>
@@ -57,10 +59,10 @@ internal sealed class DatabaseFeature(
             service.UpgradeAsync(http.Role(), request, http.RequestAborted)
         );
         routes.Map(ReplicatedDatabaseApi.RollBack, http => service.RollBackAsync(http.Role(), http.RequestAborted));
-        var rewinds = new RewindService(operations.Cluster, node.Journal, node.Time);
+        var rewinds = new RewindService(operations.Cluster, vaults, node.Journal, node.Time);
         routes.Map(ReplicatedDatabaseApi.Rewind, (http, request) => rewinds.BeginAsync(http.Role(), request));
         routes.Map(ReplicatedDatabaseApi.PreviewRewind, (http, request) =>
-            Task.FromResult(rewinds.Preview(http.Role(), request))
+            rewinds.PreviewAsync(http, http.Role(), request)
         );
         routes.Map(ReplicatedDatabaseApi.Reinit, http =>
             service.ReinitAsync(http.Role(), http.Node(), http.RequestAborted)

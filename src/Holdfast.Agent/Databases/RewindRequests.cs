@@ -56,6 +56,8 @@ internal static class RewindRequests
         var source = entries.Where(one => one.Value is not null).ToDictionary(one => one.Key, one => one.Value!);
         if (RestoreSource.Validate(source).FirstOrDefault() is { } problem)
             throw Invalid(problem);
+        if (request is { Timeline: null, TargetTime: not null })
+            source[RestoreSource.FollowsTime] = "on";
         return new()
         {
             Id = Guid.NewGuid().ToString("N"),

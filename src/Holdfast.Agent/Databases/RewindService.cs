@@ -1,22 +1,39 @@
 using Holdfast.Agent.Events;
 using Holdfast.Agent.Operations;
+using Holdfast.Agent.Resources.Postgres.Archiving;
+using Holdfast.Agent.Vaults;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Replication;
 using Holdfast.Contracts.Databases;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Store.Registry;
+using Microsoft.AspNetCore.Http;
 
 namespace Holdfast.Agent.Databases;
 
 /// <summary>Hands a rewind to a database's primary.</summary>
-internal sealed class RewindService(ClusterOperations cluster, EventJournal journal, TimeProvider time)
+internal sealed class RewindService(
+    ClusterOperations cluster,
+    VaultFeature vaults,
+    EventJournal journal,
+    TimeProvider time
+)
 {
+    private static readonly string[] FinalErrors =
+    [
+        "database.no-base",
+        "database.target-too-early",
+        "database.timelines-diverged",
+    ];
+
     private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
 
-    public string Preview(RoleName name, DatabaseRewindRequest request)
+    public async Task<string> PreviewAsync(HttpContext http, RoleName name, DatabaseRewindRequest request)
     {
         var (view, seen) = cluster.CurrentSituation();
-        var job = RewindRequests.Begin(view, seen, name, request).Job;
+        var rewind = RewindRequests.Begin(view, seen, name, request);
+        await RequireTargetAsync(http, name, view.ReplicationOf(name)!.Primary.Node, rewind);
         var target = request switch
         {
             { TargetTime: { } at } => $"{at.UtcDateTime:u}",
@@ -24,8 +41,9 @@ internal sealed class RewindService(ClusterOperations cluster, EventJournal jour
             { TargetXid: { } xid } => $"transaction {xid}",
             _ => $"the end of timeline {request.Timeline}",
         };
-        return $"Database {name} would return to {target} from the vault of job {job}, without any later commit. "
-            + "Its primary would restart and keep the present data directory, and its standbys would be cloned again.";
+        return $"Database {name} would return to {target} from the vault of job {rewind.Job}, without any later "
+            + "commit. Its primary would restart and keep the present data directory, and its standbys would be "
+            + "cloned again.";
     }
 
     public async Task<DatabaseRewind> BeginAsync(RoleName name, DatabaseRewindRequest request)
@@ -52,6 +70,39 @@ internal sealed class RewindService(ClusterOperations cluster, EventJournal jour
         return DatabaseRewind.Of(name.Value, cluster.CurrentSituation().View.RewindOf(name)!);
 
         bool IsUnanswered() => cluster.Situation().View.RewindOf(name)?.Phase == RewindPhase.Requested;
+    }
+
+    private async Task RequireTargetAsync(HttpContext http, RoleName name, NodeName primary, RewindRecord rewind)
+    {
+        var source = rewind.Source;
+        var look = new LookRequest(
+            LookKind.RestorePreview,
+            source[RestoreSource.Vault],
+            source[RestoreSource.PasswordFile],
+            Target: "/nonexistent/data",
+            Database: RestoreSource.DatabaseOf(source) with
+            {
+                ReplaceSource = false,
+            }
+        );
+        try
+        {
+            await vaults.LookAtNodeAsync(http, primary, look);
+        }
+        catch (HoldfastException error) when (FinalErrors.Contains(error.Code))
+        {
+            throw new HoldfastException(
+                ErrorKind.Conflict,
+                "database.rewind-failed",
+                $"Database {name} was not rewound. {error.Message} [{error.Code}]",
+                error.Hint,
+                error
+            );
+        }
+        catch (HoldfastException)
+        {
+            // The rewind first saves the newest WAL, which may be all that is missing.
+        }
     }
 
     private static RewindRecord Withdraw(RewindRecord rewind) =>

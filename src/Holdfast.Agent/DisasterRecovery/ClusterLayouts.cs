@@ -34,6 +34,7 @@ internal static class ClusterLayouts
         )
         {
             Predecessors = view.Settings?.Predecessors ?? [],
+            Forks = view.Settings?.Forks,
             Vaults =
             [
                 .. view
@@ -66,6 +67,18 @@ internal static class ClusterLayouts
             ForeignUuid = data?.ForeignId,
             Owners = [.. owners.OrderBy(node => node != owner).Select(node => node.Value)],
             Dependents = [.. view.DependentsOf(role.Name).Select(dependent => dependent.Name.Value)],
+            BackupJobs = [.. BackupJobsOf(view, role, path, disk.Text("device"))],
         };
     }
+
+    private static IEnumerable<string> BackupJobsOf(ClusterView view, RoleSpec owner, string path, string? device) =>
+        from role in view.Roles.Values.Select(role => role.Value)
+        where role is { Deleting: false, Sync: null }
+        where role.Affinity.All(other => !other.Required || other.Role == owner.Name) || owner.Volume is not null
+        from resource in role.Resources
+        where resource.Type == JobRoles.ResourceType
+        let job = JobKinds.OptionsOf(role.Name.Value, resource)
+        where job is BackupJob or ImageJob or DatabaseJob { Settings.Type: not "log" }
+        where job!.DataPaths().Any(source => source == device || RoleDisks.IsWithin(source, path))
+        select role.Name.Value;
 }

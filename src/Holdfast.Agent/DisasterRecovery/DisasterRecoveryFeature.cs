@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Holdfast.Agent.Features;
 using Holdfast.Agent.Membership;
 using Holdfast.Agent.Operations;
@@ -5,10 +6,12 @@ using Holdfast.Agent.Peers;
 using Holdfast.Agent.Resources.Disks;
 using Holdfast.Agent.Vaults;
 using Holdfast.Cluster.Roles;
+using Holdfast.Cluster.Settings;
 using Holdfast.Contracts.DisasterRecovery;
 using Holdfast.Contracts.Helpers;
 using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Contracts.Nodes;
+using Holdfast.Linux.Native;
 using Microsoft.AspNetCore.Http;
 using static Holdfast.Hosting.NodeApi;
 
@@ -23,12 +26,17 @@ internal sealed class DisasterRecoveryFeature(
     PeerFeature peers
 ) : IAgentFeature
 {
+    private const int MostForkedItems = 1000;
+    private const int LongestForkedItem = 260;
+
     public void MapEndpoints(NodeRoutes routes)
     {
         routes.Map(DisasterRecoveryApi.GetLayout, _ => ClusterLayouts.Of(operations.Cluster.Situation().View));
         routes.Map(DisasterRecoveryApi.GetKeys, GetKeysAsync);
         routes.Map(DisasterRecoveryApi.InspectDisk, InspectDiskAsync);
         routes.Map(DisasterRecoveryApi.FindSnapshot, FindSnapshotAsync);
+        routes.Map(DisasterRecoveryApi.Probe, ProbeAsync);
+        routes.Map(DisasterRecoveryApi.RecordFork, RecordForkAsync);
         routes.Map(DisasterRecoveryApi.HoldRole, HoldAsync);
         routes.Map(DisasterRecoveryApi.HoldRoleDisks, HoldDisksAsync);
         routes.Map(DisasterRecoveryApi.PrepareWriteBack, PrepareAsync);
@@ -81,6 +89,53 @@ internal sealed class DisasterRecoveryFeature(
                 "snapshot.not-found",
                 $"The vault {request.Vault} does not have the snapshot."
             );
+    }
+
+    private async Task<ProbeResult> ProbeAsync(HttpContext http, ProbeRequest request)
+    {
+        try
+        {
+            if (request.Vault is { } vault)
+            {
+                await vaults.LookAtNodeAsync(http, new(LookKind.Probe, vault));
+                return new(IsPresent: true);
+            }
+
+            var output = await vaults.LookAtNodeAsync(http, new(LookKind.Directories, Path: request.Path ?? ""));
+            var listing = JsonSerializer.Deserialize(output, ApiJson.Default.DirectoryListing)!;
+            return new(listing.HasFiles || listing.Directories.Any(name => name != "lost+found"));
+        }
+        catch (HoldfastException error) when (error.Details?.Errno is Errno.NoSuchFile or Errno.NotAFolder)
+        {
+            return new(IsPresent: request.Vault is null && error.Details.Errno == Errno.NotAFolder);
+        }
+        catch (HoldfastException error)
+            when (request.Vault is not null && error.Kind is ErrorKind.NotFound or ErrorKind.Unavailable)
+        {
+            return new(IsPresent: false);
+        }
+    }
+
+    private async Task<string> RecordForkAsync(HttpContext http, RecoveryFork request)
+    {
+        if (
+            request.Items is not { Count: > 0 and <= MostForkedItems }
+            || request.Items.Any(item => item is not { Length: > 0 and <= LongestForkedItem })
+        )
+            throw new HoldfastException(
+                ErrorKind.Invalid,
+                "request.invalid",
+                $"items: must list 1 to {MostForkedItems} names of at most {LongestForkedItem} characters.",
+                "Use 'holdfast recover'."
+            );
+
+        // The clock that dated a snapshot may have been ahead.
+        var now = node.Time.GetUtcNow();
+        var fork = new RecoveryFork(request.Items, request.Point < now ? request.Point : now) { At = now };
+        await operations.Cluster.RecordForkAsync(fork, http.RequestAborted);
+        var message = $"A recovery took {Plural.Of(fork.Items.Count, "item")} back to {fork.Point.UtcDateTime:u}.";
+        node.Journal.Add("recovery.forked", message);
+        return message;
     }
 
     private async Task<string> HoldAsync(HttpContext http, WriteBackOrder order)

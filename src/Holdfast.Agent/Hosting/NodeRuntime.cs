@@ -86,7 +86,7 @@ internal sealed class NodeRuntime : IAsyncDisposable
             new DeploymentFeature(node, operations, membership, doctor),
             new InstantRecoveryFeature(node, operations, vaults, status, peers),
             new SyncFeature(node, leases, operations, jobs, status, peers),
-            new DatabaseFeature(node, operations, _roles, status), new VolumeFeature(node, operations, status),
+            new DatabaseFeature(node, operations, _roles, status, vaults), new VolumeFeature(node, operations, status),
             new VmBackupFeature(node, _roles, peers), new VmFeature(node, _roles, peers), new FleetFeature(node, vaults, membership.Secrets),
             new DisasterRecoveryFeature(node, operations, membership, vaults, peers),
             new RecoveryKeyFeature(node, operations), new ConsoleCertificateFeature(node, operations, membership.Secrets, peers),

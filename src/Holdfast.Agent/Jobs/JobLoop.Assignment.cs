@@ -31,6 +31,7 @@ internal sealed partial class JobLoop
         Party = _desk.Feed.Current?.View.Settings is { } cluster ? new AttemptName(cluster.Id, Job, row.Id, attempt.Epoch, attempt.Nonce).ToString() : null,
         Cluster = _desk.Feed.Current?.View.Settings?.Id,
         Predecessors = _desk.Feed.Current?.View.Settings?.Predecessors,
+        Forks = _desk.Feed.Current?.View.Settings?.Forks,
         PrunedBy = _desk.Feed.Current is { } now ? PruneDelegation.FindLaterJob(now.View, Job, row) : null,
         DataIds = _desk.Feed.Current is { } present ? CurrentData.IdsOf(present.View) : null,
         HasBackupJob = _desk.Feed.Current is { View.Roles: var roles }

@@ -57,6 +57,7 @@ internal static class RetentionScope
             Node = "",
             Cluster = view.Settings?.Id,
             Predecessors = view.Settings?.Predecessors,
+            Forks = view.Settings?.Forks,
             HasBackupJob = resource is null || PruneScope.HasBackupJob(resource, roles),
             Claims = ClaimsIn(view, vault),
             Properties = resource?.Properties ?? ImmutableSortedDictionary<string, PropertyValue>.Empty,

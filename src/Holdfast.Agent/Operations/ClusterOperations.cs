@@ -115,10 +115,10 @@ internal sealed class ClusterOperations(NodeName self, ClusterRegistry registry,
     {
         for (var attempt = 0; attempt < Attempts; attempt++)
         {
-            var (transaction, problem) = DataAcceptance.Plan(CurrentSituation().View, role, resource, request);
+            var (transaction, change) = DataAcceptance.Plan(CurrentSituation().View, role, resource, request);
             if (!await TryAsync(await registry.Store.CommitAsync(transaction, cancellationToken), cancellationToken))
                 continue;
-            var message = $"{problem.Message} This is now accepted{(request.Keep ? " too" : "")}.";
+            var message = $"{change} This is now accepted{(request.Keep ? " too" : "")}.";
             journal.Add("resource.data-accepted", message, role.Value, resource.Value);
             await RetryFailedAsync(role, cancellationToken);
             return message;
@@ -366,6 +366,10 @@ internal sealed class ClusterOperations(NodeName self, ClusterRegistry registry,
         journal.Add(stopped ? "cluster.stop-asked" : "cluster.start-asked", message);
         return message;
     }
+
+    /// <exception cref="HoldfastException">Code <c>format.not-yet</c>.</exception>
+    public Task RecordForkAsync(RecoveryFork fork, CancellationToken cancellationToken) =>
+        UpdateSettingsAsync(settings => settings.WithForks([fork]), cancellationToken);
 
     private async Task UpdateSettingsAsync(Func<ClusterSettings, ClusterSettings> change, CancellationToken cancellationToken)
     {

@@ -1,6 +1,7 @@
 using Holdfast.Cluster.Data;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Planning;
+using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Store;
@@ -11,13 +12,15 @@ namespace Holdfast.Agent.Operations;
 /// <summary>Judges a request to accept missing or different data, and returns the transaction that does so.</summary>
 internal static class DataAcceptance
 {
-    public static (StoreTransaction Transaction, DataProblem Problem) Plan(
+    public static (StoreTransaction Transaction, string Change) Plan(
         ClusterView view,
         RoleName role,
         ResourceName resource,
         AcceptDataRequest request
     )
     {
+        if (request.Uuid is { } uuid)
+            return Announce(view, role, resource, uuid, request.Keep);
         var (record, problem) = Select(view, role, resource, request.Node);
         if (request.Keep && (problem.Found.Count == 0 || record.Kind is DataKind.Database or DataKind.DiskImages))
         {
@@ -55,7 +58,47 @@ internal static class DataAcceptance
             writes = writes.Add(new(key, null));
         }
 
-        return (new(conditions, writes), problem);
+        return (new(conditions, writes), problem.Message);
+    }
+
+    private static (StoreTransaction Transaction, string Change) Announce(
+        ClusterView view,
+        RoleName role,
+        ResourceName resource,
+        string uuid,
+        bool keep
+    )
+    {
+        var disk = Require(view, role, resource);
+        if (!Guid.TryParseExact(uuid, "D", out var parsed))
+            throw Refuse("--uuid is not a UUID.", "Copy it from 'lsblk --fs'.");
+        if (view.ExpectedData(role, disk) is not { Kind: DataKind.FileSystem } record)
+            throw Refuse(
+                $"Resource {role}/{resource} has no recorded file system.",
+                "Only a disk that has been mounted needs this."
+            );
+
+        // Otherwise a failover before the change would find the present file system refused.
+        var placement = view.Placements.GetValueOrDefault(role);
+        if (!keep && placement.Value is { IsFree: false, Owner: { } owner })
+            throw Refuse($"Role {role} is running on {owner}.", "Stop it first, or add --keep.");
+        var (conditions, writes) = DataWrites.Replace(view, role, resource, record.Accept([$"{parsed}"], keep));
+        return (
+            new(conditions.Add(new(RegistryKeys.Placement(role), placement.Revision)), writes),
+            $"Disk {role}/{resource} had the file system {string.Join(" or ", record.Ids)}, and gets {parsed}."
+        );
+    }
+
+    private static ResourceSpec Require(ClusterView view, RoleName role, ResourceName resource)
+    {
+        if (!view.Roles.TryGetValue(role, out var spec))
+            throw NearestName.NotFound("role", role.Value, view.Roles.Keys.Select(name => name.Value));
+        return view.FindResource(role, resource)
+            ?? throw NearestName.NotFound(
+                "resource",
+                resource.Value,
+                spec.Value.Resources.Select(one => one.Name.Value)
+            );
     }
 
     private static (DataRecord Record, DataProblem Problem) Select(
@@ -65,11 +108,7 @@ internal static class DataAcceptance
         string? node
     )
     {
-        if (!view.Roles.TryGetValue(role, out var spec))
-            throw NearestName.NotFound("role", role.Value, view.Roles.Keys.Select(name => name.Value));
-        if (view.FindResource(role, resource) is null)
-            throw NearestName.NotFound("resource", resource.Value, spec.Value.Resources.Select(one => one.Name.Value));
-
+        Require(view, role, resource);
         var problems = DataProblems
             .Of(view, role)
             .Where(one => one.Record.Resource == resource && (node is null || one.Problem.Node == node))

@@ -67,14 +67,18 @@ internal sealed class OperationsFeature(NodeContext node, PlanningFeature planni
         );
         routes.Map(RoleApi.PreviewAcceptData, http =>
         {
-            var request = new AcceptDataRequest(http.Query("node"), Booleans.Parse(http.Query("keep")) is true);
-            var (_, problem) = DataAcceptance.Plan(
+            var request = new AcceptDataRequest(
+                http.Query("node"),
+                Booleans.Parse(http.Query("keep")) is true,
+                http.Query("uuid")
+            );
+            var (_, change) = DataAcceptance.Plan(
                 Cluster.CurrentSituation().View,
                 http.Role(),
                 Resource(http),
                 request
             );
-            return new Done($"{problem.Message} Clients and backups would use what is there now.");
+            return new Done($"{change} Clients and backups would use that data.");
         });
         routes.Map(RoleApi.AcceptData, (http, request) =>
             Cluster.AcceptDataAsync(http.Role(), Resource(http), request, http.RequestAborted)

@@ -77,6 +77,7 @@ internal sealed partial class StatusReport(
             ClusterVolumes = volumes,
             ReplicatedDisks = [.. DiskStatus.All(view)],
             Predecessors = view.Settings?.Predecessors,
+            Forks = view.Settings?.Forks,
             Syncs = [.. view.Syncs().Select(sync => sync.Name.Value)],
             SingleNode = local.Keys is null,
             Stopped = view.Settings is { Stopped: true },

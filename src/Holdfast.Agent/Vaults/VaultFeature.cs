@@ -5,6 +5,7 @@ using Holdfast.Agent.Looks;
 using Holdfast.Agent.Membership;
 using Holdfast.Agent.Operations;
 using Holdfast.Agent.Peers;
+using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Planning;
 using Holdfast.Contracts;
@@ -37,7 +38,12 @@ internal sealed class VaultFeature(
 
     /// <summary>Runs a query on the node in the request's path.</summary>
     public Task<byte[]> LookAtNodeAsync(HttpContext http, LookRequest request) =>
-        Remote(http) is var (peer, at) ? peer.LookAsync(at, request, http.RequestAborted) : LookAsync(http, request);
+        LookAtNodeAsync(http, http.Node(), request);
+
+    public Task<byte[]> LookAtNodeAsync(HttpContext http, NodeName name, LookRequest request) =>
+        operations.Cluster.FindNode(name).Value is var record && peers.ClientFor(record) is { } peer
+            ? peer.LookAsync(record, request, http.RequestAborted)
+            : LookAsync(http, request);
 
     public void MapEndpoints(NodeRoutes routes)
     {

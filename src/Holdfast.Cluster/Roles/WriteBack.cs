@@ -138,6 +138,11 @@ public sealed record WriteBackOrder(
     /// <summary>Gets whether the user agreed to erase other data.</summary>
     public bool Overwrite { get; init; }
 
+    /// <summary>Gets whether the files of a file snapshot get their owners by name.</summary>
+    [SinceFormat(Settings.RecoveryFork.SinceFormat)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool OwnershipByName { get; init; }
+
     /// <summary>Whether both write the same data to the same disk, though perhaps from different copies of a vault.</summary>
     public bool HasSameEffect(WriteBackOrder other) =>
         (Disk, Snapshot, Device, FileSystem) == (other.Disk, other.Snapshot, other.Device, other.FileSystem);

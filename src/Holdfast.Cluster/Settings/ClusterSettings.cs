@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Holdfast.Cluster.Roles;
 using Holdfast.Cluster.Upgrades;
 
@@ -41,10 +42,25 @@ public sealed record ClusterSettings
     [SinceFormat(PredecessorsFormat)]
     public IReadOnlyList<ClusterPredecessor>? Predecessors { get; init; }
 
+    /// <summary>Gets the recoveries that went back, also in the predecessors, the oldest first.</summary>
+    [SinceFormat(RecoveryFork.SinceFormat)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<RecoveryFork>? Forks { get; init; }
+
+    public ClusterSettings WithForks(IEnumerable<RecoveryFork> more) =>
+        (Forks ?? []).UnionBy(more, fork => fork.At).OrderBy(fork => fork.At).ToList() is [_, ..] all
+            ? this with { Forks = [.. all.TakeLast(RecoveryFork.MostKept)] }
+            : this;
+
     /// <summary>Records that a backup of another cluster is restored into this one, if the record format allows it.</summary>
     public ClusterSettings Succeeding(ClusterSettings former, DateTimeOffset now)
     {
         ClusterPredecessor[] all = [new(former.Id, now), .. former.Predecessors ?? [], .. Predecessors ?? []];
-        return Format < PredecessorsFormat ? this : this with { Predecessors = [.. all.Where(one => one.Id != Id).DistinctBy(one => one.Id)] };
+        return Format < PredecessorsFormat
+            ? this
+            : WithForks(former.Forks ?? []) with
+            {
+                Predecessors = [.. all.Where(one => one.Id != Id).DistinctBy(one => one.Id)],
+            };
     }
 }

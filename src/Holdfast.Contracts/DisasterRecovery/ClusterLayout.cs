@@ -28,6 +28,10 @@ public sealed record ClusterLayout(
         get;
         init => field = value ?? [];
     } = [];
+
+    /// <summary>Gets the recoveries that went back to an earlier time.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<RecoveryFork>? Forks { get; init; }
 }
 
 /// <param name="PasswordFile">A path on the nodes, or <c>sealed:ID</c>.</param>
@@ -77,6 +81,10 @@ public sealed record LayoutVolume(string Role, string Resource, string Device, s
         init => field = value ?? [];
     } = [];
 
+    /// <summary>Gets the jobs that back up its files, its image or a database on it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? BackupJobs { get; init; }
+
     /// <summary>Gets the disk as the first owner that has it sees it. Only a manifest fills this in.</summary>
     public DiskFacts? Disk { get; init; }
 }
@@ -88,6 +96,12 @@ public sealed record ClusterKeys(byte[] ClusterKey, string? Authorities);
 
 /// <param name="Device"><c>UUID=…</c> or an absolute path.</param>
 public sealed record InspectDiskRequest(string Device);
+
+/// <summary>Names either a path on a node or a vault.</summary>
+public sealed record ProbeRequest(string? Path = null, string? Vault = null);
+
+/// <param name="IsPresent">Whether the path is a file or a directory that is not empty, or the vault answers.</param>
+public sealed record ProbeResult(bool IsPresent);
 
 /// <param name="Backup">A configuration backup to fill the new store from; null for the voter's own copy.</param>
 /// <param name="ClusterKey">The key of the backup's secrets, if it is not the voter's.</param>

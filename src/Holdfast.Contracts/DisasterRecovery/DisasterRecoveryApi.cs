@@ -1,4 +1,5 @@
 using Holdfast.Cluster.Roles;
+using Holdfast.Cluster.Settings;
 using Holdfast.Contracts.Nodes;
 using static Holdfast.Contracts.Approvals.DestructiveActs;
 using static Holdfast.Contracts.Effects.Effect;
@@ -43,6 +44,15 @@ public static class DisasterRecoveryApi
         {
             IsAudited = false,
         };
+
+    public static Contract<ProbeRequest, ProbeResult> Probe =>
+        new(Node, "POST /nodes/{node}/probe", Reveals, [], "Checks whether a node has data at a path, or has a vault.")
+        {
+            IsAudited = false,
+        };
+
+    public static Contract<RecoveryFork, Done> RecordFork =>
+        new(Node, "POST /forks", Configures, [], "Records that a recovery went back to an earlier time.");
 
     public static Contract<WriteBackOrder, Done> HoldRole =>
         new(

@@ -50,6 +50,10 @@ public sealed record RecoveryPlan
         init => field = value ?? [];
     } = [];
 
+    /// <summary>Gets those warnings that say what is not restored, and what is left to do afterwards.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Remaining { get; init; }
+
     /// <summary>Gets the scenario's own values for its steps, such as devices and sizes. They contain no secrets.</summary>
     public IReadOnlyDictionary<string, string> Parameters
     {

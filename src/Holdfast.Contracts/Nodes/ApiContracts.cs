@@ -87,6 +87,10 @@ public sealed record ClusterStatus
     /// <summary>Gets the clusters whose configuration was restored into this one; null for none.</summary>
     public IReadOnlyList<Cluster.Settings.ClusterPredecessor>? Predecessors { get; init; }
 
+    /// <summary>Gets the recoveries that went back to an earlier time.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<Cluster.Settings.RecoveryFork>? Forks { get; init; }
+
     /// <summary>Gets whether the store is embedded in the only node, so that no machine can join.</summary>
     public bool SingleNode { get; init; }
 

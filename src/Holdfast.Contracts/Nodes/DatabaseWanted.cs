@@ -43,6 +43,10 @@ public sealed record DatabaseWanted(
     /// <summary>The record format from which every node knows how to skip changes and take server options.</summary>
     public const int ReplayFormat = 5;
 
+    /// <summary>Gets whether a target time follows the timeline that was in service then, not the one named.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool FollowsTime { get; init; }
+
     public bool ChangesReplay() => new[] { SkipGtids, SkipTables, ServerOptions }.Any(list => list is { Count: > 0 });
 
     /// <summary>The product's own command that restores it, but for how its vault is opened and for <see cref="Names"/>, which come after it.</summary>

@@ -88,7 +88,12 @@ public static class RoleApi
             "Explains what accepting a resource's data would do."
         )
         {
-            Query = [("node", "Whose data to accept."), ("keep", "Set to true to keep the recorded data valid.")],
+            Query =
+            [
+                ("node", "Whose data to accept."),
+                ("keep", "Set to true to keep the recorded data valid."),
+                ("uuid", "The file system that a disk will have."),
+            ],
         };
 
     public static Contract<AcceptDataRequest, Done> AcceptData =>

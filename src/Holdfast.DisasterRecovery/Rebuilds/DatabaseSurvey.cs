@@ -10,8 +10,18 @@ using Holdfast.Vault.Snapshots;
 namespace Holdfast.DisasterRecovery.Rebuilds;
 
 /// <summary>Selects the backups of databases, and checks that their WAL has no gap.</summary>
-internal sealed class DatabaseSurvey(DisasterRecoveryContext context, SnapshotSelector selector, RebuildMapping mapping)
+/// <param name="inServiceAt">The time whose branch is restored; null for the present one.</param>
+internal sealed class DatabaseSurvey(
+    DisasterRecoveryContext context,
+    SnapshotSelector selector,
+    RebuildMapping mapping,
+    DateTimeOffset? inServiceAt
+)
 {
+    /// <summary>Whether a snapshot is more than the record of a restore.</summary>
+    public static bool HasData(Snapshot snapshot) =>
+        DatabaseFacts.Of(snapshot) is not { } facts || TimelineReservation.Of(new(snapshot, facts)) is null;
+
     /// <summary>Selects the newest base backup of the recorded database, or of its major upgrade. Pure.</summary>
     /// <param name="names">The names under which it may be in the vault.</param>
     /// <param name="id">Its system identifier; null if the manifest is older than its first start.</param>
@@ -86,7 +96,19 @@ internal sealed class DatabaseSurvey(DisasterRecoveryContext context, SnapshotSe
             var plan = await PlanAsync(chain, request =>
                 DatabaseEngines.Create(facts.Engine, new() { Name = name }).RestoreAsync(request, cancellationToken)
             );
-            return point with { Base = plan.Base.Snapshot.Id, Time = (plan.Target as RecoveryTarget.Moment)?.Time };
+            var (time, isPostgres) = (
+                (plan.Target as RecoveryTarget.Moment)?.Time,
+                facts.Engine == PostgresEngine.EngineName
+            );
+            if (time is null && selector.AsOf is not null)
+                warnings.Add($"The log of database {name} ends before --as-of, so it is replayed to its end.");
+            return point with
+            {
+                Base = plan.Base.Snapshot.Id,
+                Time = time,
+                Timeline = isPostgres && inServiceAt is not null ? plan.Timeline : null,
+                UntilSnapshot = isPostgres || inServiceAt is null ? null : chain[^1].Snapshot.Id,
+            };
         }
         catch (HoldfastException error) when (error.Kind != ErrorKind.Unavailable)
         {
@@ -99,7 +121,11 @@ internal sealed class DatabaseSurvey(DisasterRecoveryContext context, SnapshotSe
     {
         var facts = DatabaseFacts.Of(backup)!;
         var chain = DatabaseCatalog.ChainOf(all, facts.Name, facts.Id);
-        return [.. chain.Where(one => !one.IsBase || selector.Accepts(one.Snapshot))];
+        return [.. chain.Where(one => one.IsBase ? selector.Accepts(one.Snapshot) : IsOnBranch(one.Snapshot))];
+
+        // A binary log has no timelines that would tell the log of a rebuilt server from that of the lost one.
+        bool IsOnBranch(Snapshot log) =>
+            facts.Engine == PostgresEngine.EngineName || inServiceAt is null || !selector.IsOfOtherCluster(log);
     }
 
     private async Task<T> PlanAsync<T>(List<DatabaseSnapshot> chain, Func<DatabaseRestoreRequest, Task<T>> plan)
@@ -109,12 +135,18 @@ internal sealed class DatabaseSurvey(DisasterRecoveryContext context, SnapshotSe
             Vault = context.Vault,
             Chain = chain,
             Folder = "/nonexistent/data",
+            Target = RecoveryTarget.Latest with { InServiceAt = inServiceAt },
             DryRun = true,
         };
         try
         {
             return await plan(
-                selector.AsOf is { } time ? latest with { Target = new RecoveryTarget.Moment(time) } : latest
+                selector.AsOf is { } time
+                    ? latest with
+                    {
+                        Target = new RecoveryTarget.Moment(time) { InServiceAt = time },
+                    }
+                    : latest
             );
         }
         catch (HoldfastException error) when (error.Code == "database.target-too-late")
@@ -135,6 +167,8 @@ internal sealed class DatabaseSurvey(DisasterRecoveryContext context, SnapshotSe
             [RestoreSource.Base] = snapshot.Id,
             [RestoreSource.ReplaceSource] = mapping.IsRehearsal ? "off" : "on",
         };
+        if (inServiceAt is not null)
+            restore[RestoreSource.Timeline] = plan.Timeline.Timeline.ToString(CultureInfo.InvariantCulture);
         var end = plan.Log.Select(file => file.WrittenAt).Append(plan.Base.StopTime).Max();
         if (plan.Target is RecoveryTarget.Moment moment)
         {

@@ -20,12 +20,11 @@ internal sealed class DiskSurvey(
 )
 {
     /// <summary>
-    /// Gives a role's only disk an empty file system if it has no snapshot, but its database, image or fleet is
-    /// restored from backups of its own. Pure.
+    /// Gives a role's only disk an empty file system if it has no snapshot, but some of its data is restored from
+    /// backups of its own. Pure.
     /// </summary>
     public static RoleFacts AllowEmpty(RoleFacts role, IEnumerable<RebuildItem> items, Snapshot manifest) =>
-        role.Disks is [{ Snapshot: null } disk]
-        && items.Any(item => item.Volume?.Id == disk.Volume.Id && item.Kind != RebuildItemKind.Files)
+        role.Disks is [{ Snapshot: null } disk] && items.Any(item => item.Volume?.Id == disk.Volume.Id)
             ? role with
             {
                 Disks =
@@ -64,7 +63,8 @@ internal sealed class DiskSurvey(
             var chosen = new VolumeOptions(
                 Device: mapping.Devices.GetValueOrDefault(volume.Id),
                 Overwrite: options.Overwrite,
-                NoSafetyCopy: options.NoSafetyCopy || targets.TrueForAll(target => target.Disk.IsBlank)
+                NoSafetyCopy: options.NoSafetyCopy || targets.TrueForAll(target => target.Disk.IsBlank),
+                OwnershipByName: mapping.OwnershipByName
             );
             disks.Add(
                 new(layout, volume, summary, chosen)

@@ -11,25 +11,44 @@ using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.DisasterRecovery.Rebuilds;
 
-/// <summary>Adds to an item the one-time jobs that restore it. None of them overwrites anything. Pure.</summary>
+/// <summary>Adds to an item the one-time jobs that restore it. Pure.</summary>
+/// <remarks>They overwrite nothing but what the same rebuild has written from the snapshot of a disk.</remarks>
 internal sealed class ItemJobs(ClusterBackup backup, RebuildMapping mapping)
 {
     private const string MoveAside = """[ ! -e "$1" ] || mv -T "$1" "$2" """;
+    private const string KeepAside = """[ ! -e "$1" ] || mv -T --backup=numbered "$1" "$2" """;
     private const string CreateSpool = """[ -e "$2" ] || { mkdir -p -m 700 "$2" && chown -h --reference="$1" "$2"; }""";
 
+    /// <summary>The job that makes room for an item, and keeps what is there.</summary>
+    public static ItemJob MakeRoomFor(RebuildItem item) =>
+        new(
+            $"Move {item.Name} to {item.Path}.before-rebuild",
+            Shell(KeepAside, item.Path, $"{item.Path}.before-rebuild"),
+            IsRemoved: true
+        );
+
     /// <param name="excluded">The paths in it that come from other backups.</param>
-    public RebuildItem ForFiles(RebuildItem item, IEnumerable<string> excluded)
+    /// <param name="ofDisk">The snapshot of its disk, over whose files it is laid.</param>
+    public RebuildItem ForFiles(RebuildItem item, IEnumerable<string> excluded, Snapshot? ofDisk)
     {
         var negated = excluded.Select(path => $"!{OtherVolumes.PatternOf(path)}");
-        return item with { Jobs = [Restore(item, "/", [OtherVolumes.PatternOf(item.Path), .. negated])] };
+        string[] include = [OtherVolumes.PatternOf(item.Path), .. negated];
+        var restore = new RestoreJob(mapping.Vault, "/", item.Snapshot!.Id, include, Overwrite: ofDisk is not null)
+        {
+            Delete = ofDisk is not null,
+            OwnershipByName = mapping.OwnershipByName,
+        };
+        var over = ofDisk is null ? "" : $", over the files from snapshot {ofDisk.ShortId} of that disk";
+        return item with { Jobs = [new($"Restore {item.Name}{over}", restore)] };
     }
 
     // A target that ends with a slash is created.
-    public RebuildItem ForImage(RebuildItem item) =>
-        item with
-        {
-            Jobs = [Restore(item, $"{PathParts.Parent(item.Path).TrimEnd('/')}/", [])],
-        };
+    public RebuildItem ForImage(RebuildItem item)
+    {
+        var target = $"{PathParts.Parent(item.Path).TrimEnd('/')}/";
+        var restore = new RestoreJob(mapping.Vault, target, item.Snapshot!.Id, [], Overwrite: false);
+        return item with { Jobs = [new($"Restore {item.Name}", restore)] };
+    }
 
     /// <param name="ofDisk">The snapshot of its disk, which may bring another copy of it.</param>
     public RebuildItem ForDatabase(
@@ -105,12 +124,6 @@ internal sealed class ItemJobs(ClusterBackup backup, RebuildMapping mapping)
 
     private static CommandJob Shell(string script, string first, string second) =>
         new(["/bin/sh", "-c", script, "sh", first, second]);
-
-    private ItemJob Restore(RebuildItem item, string target, IReadOnlyList<string> include) =>
-        new(
-            $"Restore {item.Name}",
-            new RestoreJob(mapping.Vault, target, item.Snapshot!.Id, include, Overwrite: false)
-        );
 
     private CommandJob RecoverFleet(RebuildItem item, IEnumerable<string> options)
     {

@@ -19,7 +19,9 @@ internal sealed record ItemOrder(
 {
     public static IEnumerable<ItemOrder> For(RebuildFacts facts) =>
         from job in facts
-            .Items.SelectMany(item => item.Jobs, (item, job) => (Item: item, Job: job))
+            .InTheWay.Select(item => item with { Jobs = [ItemJobs.MakeRoomFor(item)] })
+            .Concat(facts.Items)
+            .SelectMany(item => item.Jobs, (item, job) => (Item: item, Job: job))
             .Select((one, index) => (one.Item, one.Job, Name: $"rebuild-{facts.Manifest.ShortId}-{index + 1}"))
         group Declare(job.Name, job.Item, job.Job) by job.Item.Volume?.Role into jobs
         let role = facts.Roles.FirstOrDefault(role => role.Name.Value == jobs.Key)

@@ -58,19 +58,26 @@ internal sealed class ItemSelector(
         var items = Roles
             .SelectMany(job => ItemsOf(job, databases))
             .OfType<RebuildItem>()
-            .Where(item => !IsSkipped(item) && (item.Kind == RebuildItemKind.Database || !IsOnRestoredDisk(item)))
+            .Where(item => !IsSkipped(item) && AddsToItsDisk(item))
             .OrderBy(item => item.FormerNode is { } node && !mapping.Nodes.ContainsKey(node))
             .ThenBy(item => item.Kind)
             .ThenByDescending(item => item.Snapshot!.Time)
             .DistinctBy(item => (item.Node, item.Path))
             .ToList();
+        var databaseItems = items.FindAll(item => item.Kind == RebuildItemKind.Database);
+        items.RemoveAll(item =>
+            item is { Kind: RebuildItemKind.Files, Volume: not null }
+            && databaseItems.Exists(database => PathParts.IsIn(item.Path, database.Path))
+        );
         if (FindFleet(items) is { } fleet && !IsSkipped(fleet))
             items.Add(fleet);
         return
         [
             .. items
                 .OrderBy(item => item.Path, StringComparer.Ordinal)
-                .Select(item => item.Kind == RebuildItemKind.Files ? _jobs.ForFiles(item, Within(item)) : item),
+                .Select(item =>
+                    item.Kind == RebuildItemKind.Files ? _jobs.ForFiles(item, Within(item), DiskSnapshotOf(item)) : item
+                ),
         ];
 
         bool IsSkipped(RebuildItem item) => new[] { item.Source, item.Role, item.Volume?.Role }.Any(skipped.Contains);
@@ -88,7 +95,13 @@ internal sealed class ItemSelector(
     private IEnumerable<RebuildItem?> ItemsOf(RoleSpec job, IReadOnlyList<DatabaseWanted> databases) =>
         StartRules.OptionsOf(job) switch
         {
-            BackupJob files => files.DataPaths().Select(path => Find(job, RebuildItemKind.Files, files.Host, path)),
+            BackupJob files => from path in files.DataPaths()
+            let item = Find(job, RebuildItemKind.Files, files.Host, path)
+            where item is not null
+            select item with
+            {
+                IsDump = files.SqlServer is not null || files.Settings.PreCommand is not null,
+            },
             ImageJob image when Find(job, RebuildItemKind.Image, image.Host, image.Path) is { } item =>
             [
                 _jobs.ForImage(item),
@@ -178,6 +191,20 @@ internal sealed class ItemSelector(
         if (item.Role is { } name && !_nodeByRole.TryAdd(name, next))
             next = _nodeByRole[name];
         return item with { FormerNode = lost, Node = next };
+    }
+
+    private bool AddsToItsDisk(RebuildItem item) =>
+        DiskSnapshotOf(item) is not { } disk
+        || item.Kind == RebuildItemKind.Database
+        || (item.Kind == RebuildItemKind.Files && (item.Snapshot!.Time > disk.Time || Excludes(disk, item.Path)));
+
+    // No real file has this name, so only a pattern for all of the directory's content matches it.
+    private static bool Excludes(Snapshot snapshot, string directory)
+    {
+        var (coverage, any) = (snapshot.Facts.Coverage, $"{directory}/\u0001");
+        return new PatternList([.. snapshot.Excludes, .. coverage?.Excludes ?? []]).Match(any).Matches
+            || new PatternList(coverage?.ExcludesIgnoringCase ?? [], ignoreCase: true).Match(any).Matches
+            || (coverage?.Skipped ?? []).Any(path => PathParts.IsIn(directory, path));
     }
 
     private bool IsOnRestoredDisk(RebuildItem item) => DiskSnapshotOf(item) is not null;

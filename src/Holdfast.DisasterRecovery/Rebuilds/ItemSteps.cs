@@ -100,7 +100,7 @@ internal sealed class ItemSteps(string clusterId, ItemOrder order)
                 ErrorKind.Conflict,
                 "recover.blocked",
                 $"Job {job.Name} did not complete: {state.Last.Reason}",
-                "A rebuild overwrites no files, so move away any that are in the way. "
+                "If a file is in the way, move it away. "
                     + $"If you have restored this data yourself, skip the step with 'holdfast role stop {job.Name}'."
             );
         if (log.Lines.Count == 0)

@@ -40,6 +40,15 @@ internal sealed record RebuildFacts(
 
     public IReadOnlyList<string> Blockers { get; init; } = [];
 
+    /// <summary>Gets the data that is in the way on the new nodes, and is moved aside.</summary>
+    public IReadOnlyList<RebuildItem> InTheWay { get; init; } = [];
+
+    /// <summary>Gets the former vaults that the new nodes do not find.</summary>
+    public IReadOnlyCollection<string> LostVaults { get; init; } = [];
+
+    /// <summary>Gets the time whose data is restored.</summary>
+    public DateTimeOffset Point { get; init; }
+
     /// <summary>Gets the lost cluster's eligible snapshots.</summary>
     public IReadOnlyList<Snapshot> Snapshots { get; init; } = [];
 }

@@ -1,5 +1,6 @@
 using Holdfast.Contracts.DisasterRecovery;
 using Holdfast.Contracts.Jobs;
+using Holdfast.DisasterRecovery.Volumes;
 using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.DisasterRecovery.Rebuilds;
@@ -31,6 +32,12 @@ internal sealed record RebuildItem(RebuildItemKind Kind, string Path, string Sou
     /// <summary>Gets its snapshot or base backup. A fleet has none in this vault.</summary>
     public Snapshot? Snapshot { get; init; }
 
+    /// <summary>Gets whether a command writes its files before each backup.</summary>
+    public bool IsDump { get; init; }
+
+    /// <summary>Gets what its snapshot holds, if it is a directory and has been read.</summary>
+    public SnapshotContent? Content { get; init; }
+
     /// <summary>Gets the jobs that restore it, in order.</summary>
     public IReadOnlyList<ItemJob> Jobs { get; init; } = [];
 
@@ -38,6 +45,8 @@ internal sealed record RebuildItem(RebuildItemKind Kind, string Path, string Sou
     public IReadOnlyList<string> Backups { get; init; } = [];
 
     public IReadOnlyList<string> Warnings { get; init; } = [];
+
+    public long Bytes => Content?.Bytes ?? Snapshot?.Facts.UsedBytes ?? Snapshot?.Summary?.TotalBytesProcessed ?? 0;
 
     public string Name => $"{Path} on {Volume?.Id ?? Node}";
 }

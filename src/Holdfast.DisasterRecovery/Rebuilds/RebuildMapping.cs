@@ -27,6 +27,9 @@ internal sealed record RebuildMapping(
     /// <summary>Gets the new path of each disk's former device.</summary>
     public IReadOnlyDictionary<string, string>? DevicePaths { get; init; }
 
+    /// <summary>Gets whether files get their owners by name.</summary>
+    public bool OwnershipByName { get; init; }
+
     /// <summary>Maps node names, and drops those without a replacement.</summary>
     public List<string> MapNodes(IEnumerable<string> names) =>
         [.. names.Select(name => Nodes.GetValueOrDefault(name)).OfType<string>()];
@@ -36,4 +39,8 @@ internal sealed record RebuildMapping(
         MapNodes(names) is var mapped && mapped.Count == 0 && names.Count > 0 ? [Members[0]] : mapped;
 
     public bool IsFormerVault(string? location) => location?.TrimEnd('/') == FormerVault.TrimEnd('/');
+
+    /// <summary>Whether a vault is neither the one that is read nor the one that it replaces.</summary>
+    public bool IsOtherVault(string location) =>
+        !IsFormerVault(location) && location.TrimEnd('/') != Vault.Location.TrimEnd('/');
 }

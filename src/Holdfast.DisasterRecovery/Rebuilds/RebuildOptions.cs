@@ -31,7 +31,18 @@ internal sealed class RebuildOptions(IReadOnlyDictionary<string, string> options
             "LOCATION"
         ),
         new("skip", "Skip roles", "Roles or backup jobs whose data is not restored. They stay stopped.", "ROLE,…"),
-        new("overwrite", "Overwrite other data", "Erase disks that are not blank.", null),
+        new(
+            "overwrite",
+            "Overwrite other data",
+            "Erase disks that are not blank, and move aside the databases and directories of an earlier rebuild.",
+            null
+        ),
+        new(
+            "numeric-owners",
+            "Keep numeric owners",
+            "Restore owners and ACLs by number, as containers need. By default, they are found by name.",
+            null
+        ),
         SafetyCopyStep.SkipOption,
         new(
             Rehearse,
@@ -44,6 +55,8 @@ internal sealed class RebuildOptions(IReadOnlyDictionary<string, string> options
     public bool IsRehearsal => options.ContainsKey(Rehearse);
 
     public bool Overwrite => options.ContainsKey("overwrite");
+
+    public bool NumericOwners => options.ContainsKey("numeric-owners");
 
     public bool NoSafetyCopy => options.ContainsKey(SafetyCopyStep.SkipOption.Name);
 

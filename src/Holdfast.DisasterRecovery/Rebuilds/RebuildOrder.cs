@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using Holdfast.Cluster.Settings;
 using Holdfast.Contracts.DisasterRecovery;
 
 namespace Holdfast.DisasterRecovery.Rebuilds;
@@ -29,6 +30,12 @@ internal sealed record RebuildOrder(
     private const string Key = "rebuild";
 
     public int Version { get; init; } = CurrentVersion;
+
+    /// <summary>Gets the point that is put into service; null in a rehearsal.</summary>
+    public RecoveryFork? Fork { get; init; }
+
+    /// <summary>Gets those of the <see cref="Backups"/> that run at once.</summary>
+    public IReadOnlyList<string>? FirstBackups { get; init; }
 
     public static RebuildOrder Of(RecoveryPlan plan) =>
         VersionedJson.Read(

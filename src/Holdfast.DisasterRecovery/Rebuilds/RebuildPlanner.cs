@@ -1,11 +1,14 @@
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Roles;
+using Holdfast.Cluster.Settings;
 using Holdfast.Configuration;
 using Holdfast.Contracts.DisasterRecovery;
 using Holdfast.Contracts.Formatting;
+using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
 using Holdfast.DisasterRecovery.Volumes;
+using Holdfast.Model.Points;
 
 namespace Holdfast.DisasterRecovery.Rebuilds;
 
@@ -27,17 +30,6 @@ internal static class RebuildPlanner
             role => (role.Replication is not null || role.Volume is not null) && role.Affinity.IsEmpty,
             role => role.Name.Value
         );
-        var order = new RebuildOrder(
-            facts.ClusterId,
-            manifest.LastingId,
-            facts.Mapping,
-            [.. volumes.Select(volume => volume with { Warnings = [] })],
-            [.. ItemOrder.For(facts)],
-            [.. started[true]],
-            [.. started[false]],
-            [.. rules.Backups.Select(job => job.Name.Value)],
-            [.. Remaining(facts, rules)]
-        );
         List<RecoverySnapshot> snapshots =
         [
             new(
@@ -51,6 +43,21 @@ internal static class RebuildPlanner
             .. volumes.SelectMany(volume => volume.Snapshots).Where(one => one.Id != manifest.LastingId),
             .. others,
         ];
+        var order = new RebuildOrder(
+            facts.ClusterId,
+            manifest.LastingId,
+            facts.Mapping,
+            [.. volumes.Select(volume => volume with { Warnings = [] })],
+            [.. ItemOrder.For(facts)],
+            [.. started[true]],
+            [.. started[false]],
+            [.. rules.Backups.Select(job => job.Name.Value)],
+            [.. NotRestored(facts, snapshots), .. Remaining(facts, rules)]
+        )
+        {
+            Fork = facts.Mapping.IsRehearsal ? null : ForkOf(facts, snapshots.Skip(1).ToList()),
+            FirstBackups = [.. rules.Backups.Where(IsBaseBackup).Select(job => job.Name.Value)],
+        };
         return new()
         {
             Scenario = ClusterScenario.Name,
@@ -62,8 +69,15 @@ internal static class RebuildPlanner
             [
                 "The new cluster's users, API tokens, grants and settings, with those in the manifest.",
                 .. volumes.SelectMany(volume => volume.Overwrites),
+                .. facts.InTheWay.Select(item => $"{item.Name}, which is kept as {item.Path}.before-rebuild."),
             ],
-            Blockers = [.. facts.Blockers, .. volumes.SelectMany(volume => volume.Blockers), .. Blockers(facts, rules)],
+            Blockers =
+            [
+                .. facts.Blockers,
+                .. volumes.SelectMany(volume => volume.Blockers),
+                .. Blockers(facts, rules),
+                .. RebuildChecks.Blockers(facts),
+            ],
             Warnings =
             [
                 .. MappingWarnings(facts),
@@ -73,9 +87,10 @@ internal static class RebuildPlanner
                 .. facts.Warnings,
                 .. facts.Items.SelectMany(item => item.Warnings),
                 .. ServicesWithoutData(facts, rules),
-                .. NotRestored(facts, snapshots),
+                .. RebuildChecks.AccountWarnings(facts),
                 .. order.Remaining,
             ],
+            Remaining = order.Remaining,
             EstimatedSeconds = Math.Ceiling(
                 StartSeconds
                     + volumes.Sum(volume => volume.EstimatedSeconds)
@@ -83,6 +98,21 @@ internal static class RebuildPlanner
             ),
             Parameters = order.ToParameters(),
         };
+    }
+
+    private static bool IsBaseBackup(RoleSpec job) =>
+        StartRules.OptionsOf(job) is not (DatabaseJob { Settings.Type: "log" } or BackupJob { Machine: true });
+
+    // A disk's snapshot may hold other volumes too, so its host is no key.
+    private static RecoveryFork? ForkOf(RebuildFacts facts, List<RecoverySnapshot> data)
+    {
+        var volumes = facts.Disks.SelectMany(role => role.Disks).Select(disk => disk.Volume.Id).ToList();
+        var hosts = data.Where(one => !volumes.Contains(one.Item)).Select(one => one.Host).Distinct();
+        return
+            volumes.Select(ForkHistory.KeyOfVolume).Concat(hosts.Select(ForkHistory.KeyOfHost)).ToList()
+                is [_, ..] items
+            ? new(items, data.Select(one => one.Time).Append(facts.Point).Max())
+            : null;
     }
 
     private static IEnumerable<RecoverySnapshot> SnapshotsOf(IEnumerable<RebuildItem> items) =>
@@ -191,14 +221,13 @@ internal static class RebuildPlanner
         if (dropped.Count > 0)
             yield return $"These jobs are renamed for their new nodes, or have none: {string.Join(", ", dropped)}. "
                 + "File and image snapshots under these names stay, and are no longer pruned.";
-        foreach (
-            var other in facts
-                .Former.Vaults.Select(vault => vault.Location)
-                .Distinct()
-                .Where(location => !mapping.IsFormerVault(location))
-        )
-            yield return $"Jobs use the vault {other}, which this plan does not read. "
-                + $"If this vault takes its place, add --replaces-vault {PlanText.Quote(other)}.";
+        foreach (var other in facts.Former.Vaults.Select(vault => vault.Location).Distinct())
+        {
+            if (mapping.IsOtherVault(other) && !facts.LostVaults.Contains(other.TrimEnd('/')))
+                yield return $"Jobs use the vault {other}, which this plan does not read. "
+                    + $"If this vault takes its place, add --replaces-vault {PlanText.Quote(other)}.";
+        }
+
         if (!SealedPassword.IsReference(mapping.Vault.PasswordFile) && mapping.Vault.PasswordFile.Length > 0)
             yield return $"This vault's jobs will read {mapping.Vault.PasswordFile}. Keep that file on every node.";
     }
@@ -244,6 +273,12 @@ internal static class RebuildPlanner
                 + (facts.Mapping.Databases.ContainsKey(role.Value) ? " Its database is restored when it starts." : "");
         foreach (var item in facts.Items.Where(item => item is { Kind: RebuildItemKind.Database, Role: null }))
             yield return $"No role runs the database in {item.Name}. Start its server, and resume its backups.";
+        foreach (var item in facts.Mapping.IsRehearsal ? [] : facts.Items.Where(rules.MustBeLoaded))
+            yield return $"Load the dump in {item.Name} into its database. Job {item.Source} stays paused, because "
+                + "its next run would overwrite the dump.";
+        foreach (var vault in facts.LostVaults)
+            yield return $"The vault {vault} was not found, so the backups into it stay paused. If this vault takes "
+                + $"its place, rebuild with --replaces-vault {PlanText.Quote(vault)}. Otherwise, change the policies.";
         foreach (var policy in facts.Mapping.IsRehearsal ? [] : facts.Policies)
         {
             var named = policy.Things.Select(one => ConfigurationMapper.IsNamedAfterNode(one) ? one.Name : one.Node);

@@ -1,5 +1,8 @@
+using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Roles;
+using Holdfast.Contracts;
 using Holdfast.Contracts.DisasterRecovery;
+using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
 using Holdfast.DisasterRecovery.Manifests;
 using Holdfast.DisasterRecovery.Storage;
@@ -18,6 +21,9 @@ internal sealed class RebuildSteps(RebuildOrder order)
             "Restore the configuration, with all roles stopped and all jobs paused",
             RestoreAsync
         );
+        // While all jobs are certainly paused. A rebuild may be resumed after some were started by hand.
+        if (order.Fork is { } fork)
+            yield return ClosingSteps.RecordFork(order.ClusterId, fork);
         yield return new("vault", "Check that every node can read the vault", CheckVaultAsync);
         foreach (var step in order.Volumes.SelectMany(StepsOf).Concat(StepsOfItems(needOtherRoles: false)))
             yield return step;
@@ -38,6 +44,8 @@ internal sealed class RebuildSteps(RebuildOrder order)
             {
                 WarningIfPending = "Backups stay paused until the rebuild finishes, also for roles that already run.",
             };
+        if (order.FirstBackups is [_, ..] first)
+            yield return ClosingSteps.StartBackups(order.ClusterId, first);
         yield return new("report", "Report what is left to do", ReportAsync);
     }
 
@@ -110,10 +118,40 @@ internal sealed class RebuildSteps(RebuildOrder order)
             context.RecoveryKeys
         );
         var cluster = await context.ConnectAsync(order.ClusterId, cancellationToken);
+        await RetireEarlierRebuildAsync(context, cancellationToken);
         await RebuildRestore.RunAsync(cluster, manifest, order.Mapping, dryRun: false, cancellationToken);
 
         // The completed jobs of an earlier rebuild must not count for this one.
         await DeleteItemJobsAsync(context, cancellationToken);
+    }
+
+    private async Task RetireEarlierRebuildAsync(DisasterRecoveryContext context, CancellationToken token)
+    {
+        // A restore pauses only the jobs that it creates. Others would back up or prune while the data is replaced.
+        var roles = await ClusterRoles.ConnectAsync(context, order.ClusterId, token);
+        foreach (var job in await roles.Api.CallAsync(JobApi.List, token))
+        {
+            if (job.Status is not (JobStatus.Paused or JobStatus.Disabled) && job.Kind != RecoverJob.Kind.Name)
+                await roles.Api.CallAsync(JobApi.Pause.At(job.Name), new("the cluster is rebuilt again"), token);
+        }
+
+        // The records of an earlier database would make its empty members refuse the restore.
+        foreach (var database in (await roles.Api.CallAsync(RoleApi.List, token)).Where(IsReplaced))
+            await roles.CallIfPresentAsync(RoleApi.Delete.At(database.Name), token);
+        var begun = context.Time.GetTimestamp();
+        while ((await roles.Api.CallAsync(RoleApi.List, token)).FirstOrDefault(IsReplaced) is { } left)
+        {
+            if (context.Time.GetElapsedTime(begun) > Retry.OutageLimit)
+                throw new HoldfastException(
+                    ErrorKind.Conflict,
+                    "recover.blocked",
+                    $"Role {left.Name} of the earlier rebuild is still being deleted.",
+                    $"See 'holdfast role explain {left.Name}'."
+                );
+            await Task.Delay(RoleWatch.Interval, context.Time, token);
+        }
+
+        bool IsReplaced(RoleSummary role) => order.Mapping.Databases.ContainsKey(role.Name);
     }
 
     private async Task CheckVaultAsync(DisasterRecoveryContext context, CancellationToken cancellationToken)

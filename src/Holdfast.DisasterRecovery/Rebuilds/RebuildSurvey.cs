@@ -3,9 +3,11 @@ using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Roles;
+using Holdfast.Cluster.Settings;
 using Holdfast.Configuration;
 using Holdfast.Contracts.Client;
 using Holdfast.Contracts.DisasterRecovery;
+using Holdfast.Contracts.Formatting;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
 using Holdfast.DisasterRecovery.Volumes;
@@ -35,7 +37,7 @@ internal sealed class RebuildSurvey(
 
     public async Task<RebuildFacts> GatherAsync(IReadOnlyDictionary<string, string> given)
     {
-        var (snapshot, stored) = await context.RequireManifestAsOfAsync(cancellationToken);
+        var (snapshot, stored) = await context.RequireManifestToRebuildAsync(local, cancellationToken);
         if (stored.Layout.Id == local.Id)
             throw new HoldfastException(
                 ErrorKind.Conflict,
@@ -53,12 +55,22 @@ internal sealed class RebuildSurvey(
         var skipped = options.Skipped(view.Roles.Keys.Select(role => role.Value));
         var mapping = await MapAsync(options, former, backup, snapshot);
         await CheckClusterAsync();
+        List<Snapshot> snapshots = [.. (await context.SnapshotsAsync(cancellationToken)).Where(selector.Accepts)];
+        var isRepeated = local.Predecessors.Count > 0;
+        if (local.Predecessors is [var earlier, ..])
+            _warnings.Add(
+                $"This cluster was already restored at {Phrases.Instant(earlier.Until)}. The rebuild starts again from "
+                    + "the lost cluster's backups, and uses nothing that was written or backed up here."
+            );
+        var point = selector.AsOf
+            ?? snapshots.Where(DatabaseSurvey.HasData).Select(one => one.Time).Append(snapshot.Time).Max();
+        var databaseSurvey = new DatabaseSurvey(context, selector, mapping, isRepeated ? point : selector.AsOf);
 
         Dictionary<string, DatabaseSource> databases = [];
         foreach (var role in view.Roles.Values.Select(role => role.Value))
         {
             if (role is { Replication: not null, Deleting: false, Name.Value: var name } && !skipped.Contains(name))
-                databases[name] = await new DatabaseSurvey(context, selector, mapping).FindAsync(
+                databases[name] = await databaseSurvey.FindAsync(
                     name,
                     BackupNamesOf(view, name),
                     view.ExpectedDatabase(role.Name)?.Ids.FirstOrDefault(),
@@ -66,7 +78,7 @@ internal sealed class RebuildSurvey(
                 );
         }
 
-        var items = await SelectItemsAsync(backup, former, mapping, skipped);
+        var items = await SelectItemsAsync(backup, former, mapping, databaseSurvey, skipped);
         mapping = mapping with
         {
             DevicePaths = former
@@ -95,6 +107,13 @@ internal sealed class RebuildSurvey(
                 disks.Add(await survey.GatherAsync(role, volumes, selector, cancellationToken));
         }
 
+        // Without an earlier rebuild, a restore job stops at the first file that is in the way.
+        var hosts = new HostSurvey(context, cluster, mapping);
+        var inTheWay =
+            _blockers.Count > 0 ? [] : await hosts.FindInTheWayAsync(roles, isRepeated ? items : [], cancellationToken);
+        _blockers.AddRange(
+            inTheWay.Select(one => HostSurvey.BlockerOf(one, mapping, options.Overwrite)).OfType<string>()
+        );
         return new(snapshot, former, view, mapping, roles, local.Id)
         {
             Policies = ConfigurationMapper.PoliciesIn(backup),
@@ -105,7 +124,10 @@ internal sealed class RebuildSurvey(
             Databases = [.. databases.Values],
             Problems = preview.Problems ?? [],
             Blockers = _blockers,
-            Snapshots = [.. (await context.SnapshotsAsync(cancellationToken)).Where(selector.Accepts)],
+            Snapshots = snapshots,
+            Point = point,
+            InTheWay = inTheWay,
+            LostVaults = mapping.IsRehearsal ? [] : await hosts.FindLostVaultsAsync(former, cancellationToken),
         };
     }
 
@@ -121,6 +143,7 @@ internal sealed class RebuildSurvey(
         ClusterBackup backup,
         ClusterLayout former,
         RebuildMapping mapping,
+        DatabaseSurvey survey,
         HashSet<string> skipped
     )
     {
@@ -132,7 +155,6 @@ internal sealed class RebuildSurvey(
             selector,
             await context.SnapshotsAsync(cancellationToken)
         );
-        var survey = new DatabaseSurvey(context, selector, mapping);
         List<DatabaseWanted> databases = [];
         foreach (var job in items.Databases)
         {
@@ -140,7 +162,22 @@ internal sealed class RebuildSurvey(
                 databases.Add(point);
         }
 
-        return items.Select(databases, skipped);
+        List<RebuildItem> selected = [];
+        foreach (var item in items.Select(databases, skipped))
+            selected.Add(item.Kind == RebuildItemKind.Files ? await ReadAsync(item) : item);
+        return selected;
+    }
+
+    private async Task<RebuildItem> ReadAsync(RebuildItem item)
+    {
+        var blobs = await context.BlobsAsync(cancellationToken);
+        var content = await SnapshotContent.ReadAsync(blobs, item.Snapshot!, item.Path, cancellationToken);
+        if (content?.MissingBlobs > 0)
+            _blockers.Add(
+                $"Snapshot {item.Snapshot!.ShortId} of {item.Name} needs data that the vault has lost. Repair the "
+                    + $"vault, choose an earlier snapshot with --as-of, or add --skip {item.Source}."
+            );
+        return item with { Content = content };
     }
 
     private async Task CheckClusterAsync()
@@ -148,6 +185,8 @@ internal sealed class RebuildSurvey(
         var status = await cluster.CallAsync(ClusterApi.Get, cancellationToken);
         if (status.Stopped || status.Maintenance is not null)
             _blockers.Add("The cluster is stopped or in maintenance. Start it, or end the maintenance.");
+        if (local.RecordFormat < RecoveryFork.SinceFormat)
+            _blockers.Add("The new cluster has an earlier record format. Upgrade it with 'holdfast cluster upgrade'.");
         foreach (var node in status.Nodes.Where(node => _members.Contains(node.Name) && node.State != "up"))
             _blockers.Add($"Node {node.Name} is {node.State}. Start it or evict it.");
     }
@@ -173,7 +212,10 @@ internal sealed class RebuildSurvey(
             new(context.VaultLocation, context.PasswordFile ?? ""),
             new Dictionary<string, Dictionary<string, string>>(),
             options.IsRehearsal
-        );
+        )
+        {
+            OwnershipByName = !options.NumericOwners,
+        };
 
         // The manifest brings the vault's sealed password and login. A temporary file must not replace them.
         var restored = known.Find(vault =>

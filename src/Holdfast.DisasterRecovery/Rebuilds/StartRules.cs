@@ -43,6 +43,8 @@ internal sealed class StartRules
             job.IsJobOnly()
             && !Needs(job).Any(_stopped.ContainsKey)
             && !_facts.Skipped.Contains(job.Name.Value)
+            && !ItemsOf(job).Any(MustBeLoaded)
+            && !_facts.LostVaults.Contains(job.Resources[0].Text("vault")?.TrimEnd('/'))
             && OptionsOf(job) switch
             {
                 ManifestJob or DatabaseJob { Role: not null } => true,
@@ -65,6 +67,18 @@ internal sealed class StartRules
         where !(resource.Type == "disk" && problem.Key is "device" or "filesystem")
         where !(problem.Key is "disks" or "path" && IsRestored(role, resource))
         select problem;
+
+    /// <summary>Whether an item may be the dump of a database that nothing else restores.</summary>
+    public bool MustBeLoaded(RebuildItem item)
+    {
+        var role = item.Role ?? item.Volume?.Role;
+        return item.IsDump
+            && !_facts.Disks.Any(one => one.First.Volume.Role == role && !one.First.IsCreatedEmpty)
+            && !_facts.Mapping.Databases.ContainsKey(role ?? "")
+            && !_facts.Items.Any(one =>
+                one.Kind == RebuildItemKind.Database && (one.Role, one.Node) == (item.Role, item.Node)
+            );
+    }
 
     public static JobOptions? OptionsOf(RoleSpec role) =>
         role.Sync is null && role.Resources.FirstOrDefault(one => one.Type == JobRoles.ResourceType) is { } job
@@ -109,6 +123,8 @@ internal sealed class StartRules
     {
         if (role.Resources.Any(resource => RecoveryResources.KindOf(resource.Type) is not null))
             return "it has an instant recovery, whose changes are not in the vault";
+        if (_facts.Items.FirstOrDefault(item => item.Role == role.Name.Value && MustBeLoaded(item)) is { } dump)
+            return $"it has only the dump in {dump.Path}, and would start with an empty database";
         var jobs = _facts
             .Roles.Where(job => job == role || (job.IsJobOnly() && Needs(job).Contains(role.Name)))
             .ToList();

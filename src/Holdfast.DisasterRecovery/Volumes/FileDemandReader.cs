@@ -1,10 +1,12 @@
+using Holdfast.Protection.Restores;
 using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Trees;
 
 namespace Holdfast.DisasterRecovery.Volumes;
 
 /// <summary>Measures a directory of a snapshot from its trees and the index. It reads no file content.</summary>
-internal sealed class FileDemandReader(AvailableBlobs vault)
+/// <param name="accounts">Is asked for the accounts of every file.</param>
+internal sealed class FileDemandReader(AvailableBlobs vault, AccountMap accounts)
 {
     // The chunker cuts a run of zeros into blobs of its minimum size.
     private static readonly BlobId Zeros = BlobId.Of(new byte[512 << 10]);
@@ -53,6 +55,7 @@ internal sealed class FileDemandReader(AvailableBlobs vault)
 
     private void Add(Node node)
     {
+        accounts.Apply(node);
         var (bytes, compressed, isSparse) = (0L, 0L, false);
         foreach (var id in node.Content ?? [])
         {

@@ -20,6 +20,9 @@ internal sealed record SnapshotContent(bool IsImage, string Path, long Bytes)
     /// <summary>Gets what the files need from a file system; null for an image.</summary>
     public FileDemand? Files { get; init; }
 
+    /// <summary>Gets how the files' accounts map to those of this machine; null for an image.</summary>
+    public AccountMap? Accounts { get; init; }
+
     /// <summary>The mount points below a directory of those disks that the snapshot holds as volumes of their own.</summary>
     /// <param name="disks">Mount points by volume ID.</param>
     public static List<string> NestedIn(
@@ -69,12 +72,14 @@ internal sealed record SnapshotContent(bool IsImage, string Path, long Bytes)
         try
         {
             var tree = await TreeRestore.FindAsync(vault, snapshot.Tree, directory, cancellationToken);
-            var reader = new FileDemandReader(vault);
+            var accounts = new AccountMap(snapshot.Facts);
+            var reader = new FileDemandReader(vault, accounts);
             await reader.ReadAsync(tree, directory, NestedIn(snapshot, directory, roleDisks), cancellationToken);
             return new(IsImage: false, directory, reader.Bytes)
             {
                 MissingBlobs = reader.MissingBlobs,
                 Files = reader.Demand,
+                Accounts = accounts,
             };
         }
         catch (HoldfastException error) when (error.Code == "snapshot.path-not-found")

@@ -97,5 +97,6 @@ internal sealed record VolumeOptions(
     string? FileSystem = null,
     bool Overwrite = false,
     bool NoSafetyCopy = false,
-    bool AllowMixedTimes = false
+    bool AllowMixedTimes = false,
+    bool OwnershipByName = false
 );

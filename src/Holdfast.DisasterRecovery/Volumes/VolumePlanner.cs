@@ -101,6 +101,7 @@ internal static class VolumePlanner
             Label = content.IsImage ? null : label,
             ReplacedUuid = disk.Uuid,
             Overwrite = facts.Options.Overwrite,
+            OwnershipByName = facts.Options.OwnershipByName && !content.IsImage,
         };
     }
 

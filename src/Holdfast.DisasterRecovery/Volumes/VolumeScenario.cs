@@ -89,10 +89,11 @@ internal sealed class VolumeScenario : IDisasterScenario
                 $"device: is '{device}'; it must be an absolute path.",
                 "Prefer a link in /dev/disk/by-id."
             );
-        return RolePlanner.Plan(await VolumeSurvey.RunAsync(context, options["volume"], chosen, cancellationToken));
+        var facts = await VolumeSurvey.RunAsync(context, options["volume"], chosen, cancellationToken);
+        return VolumeClosing.AddTo(RolePlanner.Plan(facts), facts);
     }
 
-    public IReadOnlyList<ScenarioStep> StepsOf(RecoveryPlan plan) => new VolumeSteps(plan).All;
+    public IReadOnlyList<ScenarioStep> StepsOf(RecoveryPlan plan) => VolumeClosing.StepsOf(plan);
 
     public Task<string> CancelAsync(
         DisasterRecoveryContext context,

@@ -22,7 +22,7 @@ internal static class VolumeSnapshots
         IEnumerable<Snapshot> snapshots,
         LayoutVolume volume,
         string? uuid
-    ) => selector.Select(snapshots.Where(snapshot => Holds(snapshot, volume, uuid)), volume.Id);
+    ) => (selector with { Volume = volume.Id }).Select(snapshots.Where(one => Holds(one, volume, uuid)), volume.Id);
 
     /// <summary>Selects the newest eligible snapshot that holds all of these disks of one role: one run.</summary>
     public static SelectedSnapshot SelectRun(
@@ -32,15 +32,16 @@ internal static class VolumeSnapshots
     )
     {
         var runs = snapshots.Where(snapshot => disks.All(disk => Holds(snapshot, disk.Volume, disk.Uuid)));
+        selector = selector with { Volume = disks is [var (only, _)] ? only.Id : null };
         var selected = selector.Select(runs, string.Join(", ", disks.Select(disk => disk.Volume.Id)));
         if (selected.Snapshot is not { } run)
             return selected;
 
         var partial =
             from disk in disks
-            let newest = Select(selector, snapshots, disk.Volume, disk.Uuid).Snapshot!
-            where newest.Time > run.Time
-            select $"Snapshot {newest.ShortId} of {disk.Volume.Id}, from {Phrases.Instant(newest.Time)}, is skipped "
+            let newest = Select(selector, snapshots, disk.Volume, disk.Uuid).Snapshot
+            where newest?.Time > run.Time
+            select $"Snapshot {newest!.ShortId} of {disk.Volume.Id}, from {Phrases.Instant(newest.Time)}, is skipped "
                 + $"because it does not hold all disks of role {disk.Volume.Role}.";
         return selected with { Warnings = [.. selected.Warnings, .. partial] };
     }

@@ -66,6 +66,13 @@ internal sealed class VolumeSteps(RecoveryPlan plan)
         ).Message;
     }
 
+    public async Task<bool> IsHeldAsync(DisasterRecoveryContext context, CancellationToken cancellationToken)
+    {
+        var cluster = await context.ConnectAsync(plan.ClusterId, cancellationToken);
+        var role = await cluster.CallAsync(RoleApi.Get.At(_role), cancellationToken);
+        return role.Summary.WriteBack is { } held && Orders.TrueForAll(held.Includes);
+    }
+
     private static string HalfWritten(WriteBack held) =>
         held.AllDisks().Count == 1 ? "The disk is half-written" : "The disks are half-written";
 

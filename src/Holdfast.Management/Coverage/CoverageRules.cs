@@ -1,5 +1,6 @@
 using Holdfast.Cluster.Jobs;
 using Holdfast.Contracts.Coverage;
+using Holdfast.Contracts.DisasterRecovery;
 using Holdfast.Contracts.History;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Policies;
@@ -36,6 +37,7 @@ internal sealed class CoverageRules
             AllowedSkew = Eligibility.VerdictSkew,
             Cluster = input.Topology.Cluster.Id,
             Predecessors = input.Predecessors,
+            Forks = input.Topology.Cluster.Forks.ToHistory(),
         };
         _locator = new(input.Topology);
         var backups = input.Jobs.Where(job => job.IsBackup).ToList();
@@ -63,7 +65,7 @@ internal sealed class CoverageRules
         var sources =
             from series in input.Series
             join vault in input.Vaults on series.Vault equals vault.Location
-            let usable = series.Snapshots.Where(one => Check(series.Content.Facts, one) == Objection.None)
+            let usable = series.Snapshots.Where(one => Check(series.Content, one) == Objection.None)
             select new Source(
                 series,
                 vault,
@@ -230,7 +232,7 @@ internal sealed class CoverageRules
             .Concat(result.Copies.Count == 0 ? [] : FailedChecks(sources).Take(1))
             .Concat(result.Copies.Count == 0 ? [] : FailedTests(item, tests).Take(1))
             .Concat(SuspectChanges(sources, jobs).Take(1))
-            .Concat(_losses.Of(hosts));
+            .Concat(_losses.Of(hosts).UnionBy(RecoveryGaps(sources, jobs), gap => gap.Kind));
         return result with
         {
             Gaps =
@@ -335,7 +337,7 @@ internal sealed class CoverageRules
         var backups =
             from source in sources
             from snapshot in source.Series.Snapshots
-            where (Check(source.Series.Content.Facts, snapshot) & ~Objection.LacksData) == 0
+            where (Check(source.Series.Content, snapshot) & ~Objection.LacksData) == 0
             select (source.Series.Content, snapshot);
         if (item.Kind == ItemKinds.Machine && MissingVolumeGap.Find(backups) is { } missing)
             yield return (CoverageGap.VolumeMissing, missing);
@@ -369,23 +371,49 @@ internal sealed class CoverageRules
         _damage[VaultState.Normalize(vault.Location)];
 
     private string? WhyUnusable(SnapshotSeries series, SeriesSnapshot snapshot) =>
-        Check(series.Content.Facts, snapshot) switch
+        Check(series.Content, snapshot) switch
         {
             Objection.None => null,
             var all when all.HasFlag(Objection.InTrash) => "is in the trash",
             var all when all.HasFlag(Objection.InFuture) => "is dated in the future",
             var all when all.HasFlag(Objection.OtherCluster) => "belongs to another cluster",
             var all when all.HasFlag(Objection.SafetyCopy) => "is a safety copy",
+            var all when all.HasFlag(Objection.Abandoned) => "is later than the point to which a recovery went back",
             _ => series.Content.Facts.Repaired ? "lost data and was repaired" : "is incomplete",
         };
 
-    private Objection Check(CatalogFacts facts, SeriesSnapshot snapshot) =>
+    private static IEnumerable<string> ForkKeysOf(SnapshotContent content) =>
+        ForkHistory.KeysOf(content.Host, content.Facts.Volumes.Concat(content.Facts.FileSystems?.Keys ?? []));
+
+    private Objection Check(SnapshotContent content, SeriesSnapshot snapshot) =>
         _eligibility.Check(
             snapshot.Time,
-            facts.Cluster,
+            content.Facts.Cluster,
             snapshot.IsInTrash,
-            facts.SafetyCopy,
-            facts.Incomplete || facts.Repaired
+            content.Facts.SafetyCopy,
+            content.Facts.Incomplete || content.Facts.Repaired
+        ) | _eligibility.CheckBranch(snapshot.Time, ForkKeysOf(content));
+
+    /// <summary>The last recovery of a snapshot's data, if that came after the snapshot.</summary>
+    private Fork? ForkAfter(Source source, SeriesSnapshot snapshot) =>
+        _eligibility.Forks.Of(ForkKeysOf(source.Series.Content)).FirstOrDefault(fork => fork.At > snapshot.Time);
+
+    /// <summary>A recovered database's log need not continue its base backup, so only a new one protects it.</summary>
+    private IEnumerable<(string Kind, string Reason, ClosingCommands.Remedy Remedy)> RecoveryGaps(
+        List<Source> sources,
+        List<VaultJobFacts> jobs
+    ) =>
+        from source in sources
+            .Where(source => source is { Series.Content.Facts.DatabaseBackup: not null, Usable: [_, ..] })
+            .OrderByDescending(source => source.Usable[0].Time)
+            .Take(1)
+        let fork = ForkAfter(source, source.Usable[0])
+        where fork is not null
+        from job in jobs.OrderByDescending(job => job.IsEnabled).Take(1)
+        select (
+            CoverageGap.LogGap,
+            $"It was recovered at {Words.Time(fork.At)}. Later commits need a new base backup to be restorable.",
+            ClosingCommands.Run(job)
         );
 
     /// <summary>
@@ -400,6 +428,7 @@ internal sealed class CoverageRules
                 .Select(saved =>
                     _losses.GapIn(source.Vault, database)?.RestorableUntil is { } end && end < saved ? end : saved
                 )
+                .Select(saved => ForkAfter(source, snapshot)?.Point is { } end && end < saved ? end : saved)
                 .Append(snapshot.Time)
                 .Max()
             : snapshot.Time;

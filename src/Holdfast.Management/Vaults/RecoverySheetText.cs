@@ -45,6 +45,7 @@ internal static class RecoverySheetText
             5. List the former nodes, disks and backups: holdfast recover runbook
             6. Review the plan, and restore: holdfast recover cluster
                The plan names the options that it needs, such as --devices or --recovery-key-file.
+               If this vault is a copy, add --replaces-vault with the location of the lost one.
                It also lists what it does not restore. After an interruption, run the command again.
             7. Check the data, then resume pruning: holdfast recover cluster --complete
 

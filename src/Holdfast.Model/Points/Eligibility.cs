@@ -20,6 +20,8 @@ public record Eligibility(DateTimeOffset Now)
     public IReadOnlyDictionary<string, DateTimeOffset> Predecessors { get; init; } =
         new Dictionary<string, DateTimeOffset>();
 
+    public ForkHistory Forks { get; init; } = ForkHistory.Empty;
+
     /// <summary>Gets the latest time at which a snapshot may have begun; null for any.</summary>
     public DateTimeOffset? AsOf { get; init; }
 
@@ -30,6 +32,10 @@ public record Eligibility(DateTimeOffset Now)
         | If(isSafetyCopy, Objection.SafetyCopy)
         | (IsInFuture(time) ? Objection.InFuture : If(IsAfterAsOf(time), Objection.AfterAsOf))
         | If(lacksData, Objection.LacksData);
+
+    /// <param name="items">The snapshot's keys in <see cref="Forks"/>.</param>
+    public Objection CheckBranch(DateTimeOffset time, IEnumerable<string> items) =>
+        If(Forks.Abandons(items, time, AsOf), Objection.Abandoned);
 
     public bool IsInFuture(DateTimeOffset time) => time - Now > AllowedSkew;
 

@@ -11,4 +11,5 @@ public enum Objection
     InFuture = 8,
     AfterAsOf = 16,
     LacksData = 32,
+    Abandoned = 64,
 }

@@ -37,6 +37,9 @@ public sealed record RestorePoint(string Id, DateTimeOffset Time, string Host)
     /// <summary>Gets whether it needs data that the vault has lost, or has failed a test restore.</summary>
     public bool IsDamaged { get; init; }
 
+    /// <summary>Gets whether a recovery has gone back to before it.</summary>
+    public bool IsAbandoned { get; init; }
+
     public Suspicion? Suspicion { get; init; }
 
     /// <summary>Gets the <see cref="Suspicion.Since"/> of the latest change that had been accepted.</summary>

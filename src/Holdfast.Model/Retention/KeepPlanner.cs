@@ -59,6 +59,12 @@ public static class KeepPlanner
         var reasons = matches.ConvertAll(match => match.ToList());
         KeepAmong(point => !point.LacksData, "last complete snapshot", "among complete ones");
         KeepAmong(point => point.IsSound, "last undamaged snapshot", "among undamaged ones");
+        if (points.Exists(point => point.IsAbandoned))
+            KeepAmong(
+                point => point is { IsSound: true, IsAbandoned: false },
+                "last snapshot before an abandoned branch",
+                "on the current branch"
+            );
         foreach (var change in openChanges)
             KeepBefore(change!);
         if (

@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+using Holdfast.Linux.Accounts;
 using Holdfast.Protection.Backups;
 using Holdfast.Protection.Patterns;
 using Holdfast.Protection.Scanning;
@@ -9,6 +11,9 @@ namespace Holdfast.Protection.Coverage;
 /// <summary>Collects, during a backup, what each source contributed and what was skipped.</summary>
 internal sealed class CoverageRecorder(SourceFilter filter)
 {
+    private const int MostAclAccounts = 1000;
+
+    private readonly ConcurrentDictionary<(bool IsGroup, uint Id), bool> _inAcls = [];
     private readonly Dictionary<string, SourceTally> _byLocation = new(StringComparer.Ordinal);
     private readonly SkippedPaths _skipped = new();
 
@@ -52,7 +57,16 @@ internal sealed class CoverageRecorder(SourceFilter filter)
     {
         foreach (var tally in TalliesOf(directory, node.Name))
             tally.Add(node);
+        foreach (var account in AclAccounts.In(node))
+            _inAcls.TryAdd(account, true);
     }
+
+    /// <summary>Names the users and groups in the saved ACLs.</summary>
+    public IEnumerable<RecordedAccount> ListAclAccounts() =>
+        from account in _inAcls.Keys.Order().Take(MostAclAccounts)
+        let name = account.IsGroup ? Account.NameOfGroup(account.Id) : Account.NameOfUser(account.Id)
+        where name is not null
+        select new RecordedAccount(account.IsGroup, account.Id, name);
 
     /// <summary>Notes an entry that a pattern excluded. The pattern is recorded, so the path need not be.</summary>
     public void Matched(OpenDirectory directory, string name)

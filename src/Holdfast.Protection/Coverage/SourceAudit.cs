@@ -76,6 +76,7 @@ public sealed class SourceAudit
                 MissedSources = missed,
                 ChangedFiles = [.. result.ChangedFiles.Take(MaxChangedFiles).Select(ByteText.ToPrintable)],
                 Coverage = result.Coverage?.Describe(snapshot),
+                AclAccounts = [.. result.Coverage?.ListAclAccounts() ?? []],
             },
         };
     }

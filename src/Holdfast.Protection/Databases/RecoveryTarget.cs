@@ -17,6 +17,12 @@ public abstract record RecoveryTarget
     /// <value>The default is null: the newest that the base leads to.</value>
     public uint? Timeline { get; init; }
 
+    /// <summary>
+    /// Gets a time whose timeline is followed, even if a recovery has abandoned it since. <see cref="Timeline"/> is
+    /// then the one that is in service now.
+    /// </summary>
+    public DateTimeOffset? InServiceAt { get; init; }
+
     public ReplayOptions Replay { get; init; } = ReplayOptions.None;
 
     public sealed record End : RecoveryTarget;

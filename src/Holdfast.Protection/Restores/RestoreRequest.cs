@@ -16,6 +16,9 @@ public sealed record RestoreRequest
     /// <summary>Gets the owner and mode to give the target; null to leave them.</summary>
     public TargetAccess? TargetAccess { get; init; }
 
+    /// <summary>Gets what finds owners and the accounts in ACLs by name; null to keep their numbers.</summary>
+    public AccountMap? Accounts { get; init; }
+
     /// <summary>Gets what of the tree is restored.</summary>
     public RestoreSelection Selection { get; init; } = RestoreSelection.All;
 

@@ -45,9 +45,10 @@ internal sealed class RestoreWalk(IRestoreSource vault, TargetRoot? target, Rest
             vault, frame.SnapshotPath, tree, request, cancellationToken);
         frame.Sqlite = target is null ? null : new(target, frame.Path, tree, sidecars, request, log);
         HashSet<string> names = new(StringComparer.Ordinal);
-        foreach (var node in tree.Nodes)
+        foreach (var saved in tree.Nodes)
         {
             cancellationToken.ThrowIfCancellationRequested();
+            var node = saved;
             var snapshotPath = SnapshotPaths.Join(frame.SnapshotPath, node.Name);
             if (!NodeNames.IsSafe(node.Name) || !names.Add(node.Name))
             {
@@ -63,6 +64,7 @@ internal sealed class RestoreWalk(IRestoreSource vault, TargetRoot? target, Rest
                 log.AddedSidecars.Enqueue(snapshotPath);
             }
 
+            if (request.Accounts is { } accounts && (isSelected || below)) node = accounts.Apply(node);
             if (node.IsUnreadable)
             {
                 if (isSelected || below) log.Report(snapshotPath, FileIssueKind.Unreadable, node.Error);

@@ -16,7 +16,8 @@ public sealed record TargetAccess(uint User, uint Group, uint Mode)
         IBlobSource source,
         BlobId root,
         string path,
-        CancellationToken cancellationToken
+        CancellationToken cancellationToken,
+        AccountMap? accounts = null
     )
     {
         if (path.Split('/', StringSplitOptions.RemoveEmptyEntries) is not [.. var parents, var name])
@@ -24,6 +25,8 @@ public sealed record TargetAccess(uint User, uint Group, uint Mode)
         var parent = await TreeRestore.FindAsync(source, root, string.Join('/', parents), cancellationToken);
         if ((await Tree.LoadAsync(source, parent, cancellationToken)).Find(name) is not { } node)
             return null;
+
+        node = accounts?.Apply(node) ?? node;
 
         // With an ACL, the group's bits are its mask, which can allow more than the group may do.
         var hasAcl = node.ExtendedAttributes.Any(attribute => attribute.Name == "system.posix_acl_access");

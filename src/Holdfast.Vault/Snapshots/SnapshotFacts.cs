@@ -59,6 +59,12 @@ public sealed record SnapshotFacts
     /// <summary>Gets the IDs of the histories that its item had adopted, so that the vault alone links them.</summary>
     public IReadOnlyList<string> FormerHistories { get; init; } = [];
 
+    /// <summary>Gets the latest recoveries that took its data back, so that the vault alone knows of them.</summary>
+    public IReadOnlyList<Fork> Forks { get; init; } = [];
+
+    /// <summary>Gets the names of the users and groups in its ACLs, which themselves have only numbers.</summary>
+    public IReadOnlyList<RecordedAccount> AclAccounts { get; init; } = [];
+
     /// <summary>Gets the data directory that a job's base backup was told to read.</summary>
     public string? Source { get; init; }
 
@@ -141,6 +147,8 @@ public sealed record SnapshotFacts
         DateTimeOffset? window = null, accepted = null;
         Suspicion? suspicion = null;
         List<string> former = [];
+        List<Fork> forks = [];
+        List<RecordedAccount> accounts = [];
         var consistency = SnapshotConsistency.Unknown;
         var (incomplete, machine, safetyCopy) = (false, false, false);
         var rest = SnapshotRest.Unknown;
@@ -160,6 +168,11 @@ public sealed record SnapshotFacts
                 case "cluster" when value.Length > 0: cluster = value; break;
                 case "owner" when value.Length > 0: owner = value; break;
                 case "former" when value.Length > 0: former.Add(value); break;
+                case "fork" when value.Split(' ', 3) is [var from, var to, var item]
+                    && TryTime(from, out var point) && TryTime(to, out var at):
+                    forks.Add(new(item, point, at));
+                    break;
+                case "acl-account" when RecordedAccount.Parse(value) is { } account: accounts.Add(account); break;
                 case "source" when value.Length > 0: source = value; break;
                 case "log-window" when TryTime(value, out var start): window = start; break;
                 case "suspect" when value.Split(' ') is [var text, var lastGood] && TryTime(text, out var since):
@@ -198,7 +211,7 @@ public sealed record SnapshotFacts
             Consistency = consistency, Cluster = cluster, IsSafetyCopy = safetyCopy, Devices = devices, RecoveryKey = recoveryKey,
             FileSystems = fileSystems, ChangedFiles = changed,
             Owner = owner, FormerHistories = former, Source = source, LogWindowStart = window,
-            Suspicion = suspicion, AcceptedChange = accepted,
+            Suspicion = suspicion, AcceptedChange = accepted, Forks = forks, AclAccounts = accounts,
         };
     }
 
@@ -210,6 +223,8 @@ public sealed record SnapshotFacts
         if (Cluster is { } cluster) yield return Fact("cluster", cluster);
         if (Owner is { } owner) yield return Fact("owner", owner);
         foreach (var history in FormerHistories) yield return Fact("former", history);
+        foreach (var fork in Forks) yield return Fact("fork", $"{fork.Point:O} {fork.At:O} {fork.Item}");
+        foreach (var account in AclAccounts) yield return Fact("acl-account", account.Format());
         if (Source is { } directory) yield return Fact("source", directory);
         if (LogWindowStart is { } start) yield return Fact("log-window", $"{start:O}");
         if (Suspicion is { } suspicion) yield return Fact("suspect", $"{suspicion.Since:O} {suspicion.LastGood}");

@@ -6,6 +6,13 @@ namespace Holdfast.Vault.Snapshots;
 /// <summary>Decides which snapshots a recovery or a seed may use without being given an ID (ADR 99). Pure.</summary>
 public sealed record SnapshotSelector(DateTimeOffset Now) : Eligibility(Now)
 {
+    /// <summary>Gets the only volume that is wanted from a snapshot. The forks of its others do not count.</summary>
+    public string? Volume { get; init; }
+
+    /// <summary>The keys under which the forks of a snapshot's data are recorded.</summary>
+    public static IEnumerable<string> ForkKeysOf(string host, SnapshotFacts facts) =>
+        ForkHistory.KeysOf(host, facts.Volumes.Concat(facts.FileSystems.Select(one => one.Volume)));
+
     /// <summary>Whether a snapshot is incomplete or was repaired.</summary>
     public static bool LacksData(Snapshot snapshot) =>
         snapshot.Facts.IsIncomplete || snapshot.HasTag(ReservedTags.Repaired);
@@ -20,6 +27,19 @@ public sealed record SnapshotSelector(DateTimeOffset Now) : Eligibility(Now)
     public bool IsInFuture(Snapshot snapshot) => IsInFuture(snapshot.Time);
 
     public bool IsOfOtherCluster(Snapshot snapshot) => IsOfOtherCluster(snapshot.Time, snapshot.Facts.Cluster);
+
+    /// <summary>Adds the forks that the cluster's snapshots repeat.</summary>
+    public SnapshotSelector WithForksIn(IEnumerable<Snapshot> snapshots) =>
+        this with
+        {
+            Forks = Forks.With(snapshots.Where(one => !IsOfOtherCluster(one)).SelectMany(one => one.Facts.Forks)),
+        };
+
+    public bool IsAbandoned(Snapshot snapshot)
+    {
+        var items = Volume is null ? ForkKeysOf(snapshot.Hostname, snapshot.Facts) : [ForkHistory.KeyOfVolume(Volume)];
+        return !snapshot.Facts.IsSafetyCopy && CheckBranch(snapshot.Time, items) != Objection.None;
+    }
 
     public bool Accepts(Snapshot snapshot) => Check(snapshot) == Objection.None;
 
@@ -37,6 +57,7 @@ public sealed record SnapshotSelector(DateTimeOffset Now) : Eligibility(Now)
             Objection.SafetyCopy => "it is a safety copy that a recovery saved before erasing a disk",
             Objection.InFuture => "it is dated in the future, unless this machine's clock is wrong",
             Objection.AfterAsOf => $"it is later than --as-of {Format(AsOf!.Value)}",
+            Objection.Abandoned => "a recovery has gone back to before it",
             _ => "it is incomplete or was repaired",
         };
 
@@ -83,7 +104,8 @@ public sealed record SnapshotSelector(DateTimeOffset Now) : Eligibility(Now)
         time.UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss'Z'", CultureInfo.InvariantCulture);
 
     private Objection Check(Snapshot one) =>
-        Check(one.Time, one.Facts.Cluster, one.DeleteAfter() is not null, one.Facts.IsSafetyCopy, LacksData(one));
+        Check(one.Time, one.Facts.Cluster, one.DeleteAfter() is not null, one.Facts.IsSafetyCopy, LacksData(one))
+        | (IsAbandoned(one) ? Objection.Abandoned : Objection.None);
 
     private IEnumerable<string> Doubts(Snapshot snapshot, string item)
     {

@@ -51,6 +51,7 @@ internal static class DatabaseRestorePoint
             ? only with
             {
                 Timeline = database.Timeline,
+                InServiceAt = database.FollowsTime ? database.Time : null,
                 Replay = database.ChangesReplay()
                     ? new(database.SkipGtids ?? [], database.SkipTables ?? [], database.ServerOptions ?? [])
                     : ReplayOptions.None,

@@ -213,6 +213,7 @@ internal sealed class VolumeWriter(
             Tree = await TreeRestore.FindAsync(vault, snapshot.Tree, PathParts.Parent(_order.Path), cancellationToken),
             Target = request.Directory,
             Selection = new() { Includes = new([OtherVolumes.PatternOf(root), .. otherDisks]) },
+            Accounts = _order.OwnershipByName ? new(snapshot.Facts) : null,
             Verify = true,
             OnIssue = issue => first ??= issue,
         };

@@ -20,12 +20,12 @@ internal static class RunSnapshots
     {
         Tags = [.. tags, ReservedTags.Run + assignment.Run], Claim = talk.ClaimAsync,
         Validate = facts => assignment.RequireConsistency(facts.Consistency, trees),
-        Facts = facts => assignment.WithOrigin(facts) with
+        Facts = facts => assignment.WithForks(assignment.WithOrigin(facts) with
         {
             Cluster = assignment.Cluster, Node = assignment.Node, Volumes = [.. facts.Volumes, .. held.Volumes], Rest = held.Beside, SharedVolumes = [.. assignment.Attached.Select(volume => volume.Id)],
             Devices = [.. assignment.Attached.Where(volume => held.Volumes.Contains(volume.Id)).Select(volume => (volume.Id, volume.Device))],
             FileSystems = [.. SnapshotData.FileSystemsOf(assignment, held.Volumes)],
-        },
+        }),
     };
 
     /// <summary>The result of a run whose snapshot an attempt before this one had written; null when there is none.</summary>

@@ -1,3 +1,4 @@
+using Holdfast.Contracts.DisasterRecovery;
 using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Policies;
@@ -30,5 +31,16 @@ internal static class SnapshotOrigin
                 : job.Properties.GetValueOrDefault("data")?.Text,
             LogWindowStart = windows.Min(),
         };
+    }
+
+    /// <summary>Repeats the latest forks of its data in any snapshot but that of a log.</summary>
+    public static SnapshotFacts WithForks(this WorkerAssignment job, SnapshotFacts facts)
+    {
+        const int MostRepeated = 8;
+        if (job.Forks is null || job.Properties.GetValueOrDefault("type")?.Text == "log")
+            return facts;
+        var host = (job.Properties.GetValueOrDefault("host") ?? job.Properties.GetValueOrDefault("database"))?.Text;
+        var items = SnapshotSelector.ForkKeysOf(host ?? job.Job, facts);
+        return facts with { Forks = [.. job.Forks.ToHistory().Of(items).Take(MostRepeated)] };
     }
 }

@@ -75,6 +75,12 @@ internal sealed class SnapshotRestore(
     {
         if (options.ConfirmDelete is not null)
             throw new UsageException("invalid", "--delete cannot be combined with --inside.", "Remove --delete.");
+        if (options.OwnershipByName)
+            throw new UsageException(
+                "invalid",
+                "--ownership-by-name cannot be combined with --inside, because an image has only numbers.",
+                "Remove --ownership-by-name."
+            );
         string[] includes = [.. options.Includes, .. options.IncludesIgnoringCase];
         var paths = directory.Trim('/').Length > 0 || includes.Length == 0 ? [InsideImage.Rooted(directory)] : includes;
         await using var image = await inside.OpenAsync(vault, snapshot, paths, report.Warn, time, cancellationToken);
@@ -121,12 +127,14 @@ internal sealed class SnapshotRestore(
 
         FileIssue? firstIssue = null;
         var (source, root) = (inside ?? (IBlobSource)vault, inside?.Root ?? snapshot.Tree);
+        var accounts = options.OwnershipByName ? new AccountMap(snapshot.Facts) : null;
         var request = new RestoreRequest
         {
+            Accounts = accounts,
             Tree = await TreeRestore.FindAsync(source, root, directory, cancellationToken),
             TargetAccess = BytePaths.IsDirectory(options.Target)
                 ? null
-                : await TargetAccess.FindAsync(source, root, directory, cancellationToken),
+                : await TargetAccess.FindAsync(source, root, directory, cancellationToken, accounts),
             Target = options.Target,
             SourceDirectories = inside is not null
                 ? new HashSet<string>()
@@ -165,6 +173,8 @@ internal sealed class SnapshotRestore(
         var result = await report.WhileAsync(() => restore.RunAsync(request, cancellationToken), restore.Meter.Read);
         var list = $"{options.CommandPrefix}holdfast ls {snapshot.ShortId}{(inside is null ? "" : " --inside")}";
         var mismatch = ReportSelection(report.Warn, snapshot, request, result, list);
+        if (accounts is not null && AccountMap.DescribeUnmapped([accounts]) is { } unmapped)
+            report.Warn(unmapped);
         var relative =
             inside is null && request is { DryRun: true, Target: "/" }
                 ? await RelativeSources.FindAsync(vault, snapshot, cancellationToken)

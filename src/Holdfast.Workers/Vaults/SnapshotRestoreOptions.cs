@@ -17,6 +17,7 @@ internal sealed record SnapshotRestoreOptions
     public IReadOnlyList<string> ExcludesIgnoringCase { get; init; } = [];
     public bool Verify { get; init; }
     public bool NoSparse { get; init; }
+    public bool OwnershipByName { get; init; }
     public OverwriteMode Overwrite { get; init; }
 
     /// <summary>Gets what precedes a command in a hint, so that the command finds the vault.</summary>
@@ -50,6 +51,7 @@ internal sealed record SnapshotRestoreOptions
         : Includes.Count > 0 ? "--include"
         : IncludesIgnoringCase.Count > 0 ? "--iinclude"
         : ConfirmDelete is not null ? "--delete"
+        : OwnershipByName ? "--ownership-by-name"
         : NoSparse ? "--no-sparse"
         : Overwrite != OverwriteMode.Always ? "--overwrite"
         : null;

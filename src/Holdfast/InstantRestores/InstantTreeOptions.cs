@@ -15,6 +15,7 @@ internal static class InstantTreeOptions
         "--verify",
         "--delete",
         "--no-sparse",
+        "--ownership-by-name",
         "--dry-run",
         "--inside",
         "--overwrite",

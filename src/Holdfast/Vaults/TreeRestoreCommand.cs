@@ -29,6 +29,10 @@ internal static class TreeRestoreCommand
         var noSparse = new Option<bool>("--no-sparse") { Description = "Write zeros instead of creating sparse files." };
         var sparse = new Option<bool>("--sparse") { Description = "Create sparse files. This is the default." };
         var dryRun = new Option<bool>("--dry-run", "-n") { Description = "Show what would be done without writing anything." };
+        var byName = new Option<bool>("--ownership-by-name")
+        {
+            Description = "Find owners, groups and the accounts in ACLs by name. The default keeps their numbers.",
+        };
         var guards = new RestoreGuards();
         var instant = new InstantRestoreOptions();
         var role = new RoleOptions();
@@ -37,7 +41,8 @@ internal static class TreeRestoreCommand
             "holdfast restore --vault /srv/vault --target /srv/shop --include '*.sql' 1a2b3c4d:/srv/shop",
             "holdfast restore --vault /srv/vault --target /srv/shop --instant latest:/srv/shop",
             "holdfast restore --vault /srv/vault --target /dev/vg/shop --path /srv/machines/shop.img latest")
-            { snapshot, target, excludes, excludesIgnoringCase, includes, includesIgnoringCase, verify, delete, sparse, noSparse, dryRun, guards.Overwrite, guards.NoOverwrite, guards.Yes })))))
+            { snapshot, target, excludes, excludesIgnoringCase, includes, includesIgnoringCase, verify, delete, sparse,
+                noSparse, byName, dryRun, guards.Overwrite, guards.NoOverwrite, guards.Yes })))))
             .Destructive()
             .Does(async (run, cancellationToken) =>
             {
@@ -76,7 +81,7 @@ internal static class TreeRestoreCommand
                     Excludes = run.Get(excludes), ExcludesIgnoringCase = run.Get(excludesIgnoringCase), Includes = run.Get(includes), IncludesIgnoringCase = run.Get(includesIgnoringCase),
                     ConfirmOverwrite = (inPlace, findConflict) => guards.ConfirmOverwriteAsync(run, inPlace, findConflict),
                     ConfirmDelete = run.Get(delete) ? () => guards.ConfirmDelete(run, restore.Snapshot, run.Get(dryRun)) : null,
-                    Overwrite = OverwriteOption.Parse(run.Get(guards.Overwrite)),
+                    Overwrite = OverwriteOption.Parse(run.Get(guards.Overwrite)), OwnershipByName = run.Get(byName),
                     DryRun = run.Get(dryRun) ? list : null, OnAction = run.Report.Verbosity > 1 ? list : null,
                 }, cancellationToken);
                 return Conclude(run, outcome);

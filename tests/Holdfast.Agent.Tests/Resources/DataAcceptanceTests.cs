@@ -73,6 +73,22 @@ public sealed class DataAcceptanceTests
         Assert.Equal(("c", "two one"), (left.Node, string.Join(' ', left.Expected)));
     }
 
+    [Fact]
+    public void A_new_file_system_can_be_announced_unless_the_role_would_lose_its_present_one()
+    {
+        const string Uuid = "0b1c2d3e-0000-4000-8000-00000000000a";
+        var record = DataRecords.Expect(Db, Disk, DataKind.FileSystem, "one");
+        var stopped = With(Of("a", "b").Role("db", role => role with { Resources = [Disk] }), record);
+        var running = stopped.OnlineOn("db", "a");
+
+        Assert.Equal(Uuid, IdsOf(Accept(stopped, "disk", new(Uuid: Uuid.ToUpperInvariant()))));
+        Assert.Equal($"{Uuid} one", IdsOf(Accept(running, "disk", new(Keep: true, Uuid: Uuid))));
+        Assert.Throws<HoldfastException>(() => Accept(running, "disk", new(Uuid: Uuid)));
+        Assert.Throws<HoldfastException>(() => Accept(stopped, "disk", new(Uuid: "/dev/sdb")));
+
+        static string IdsOf(Scene scene) => string.Join(' ', scene.View.ExpectedData(Db, Disk)!.Ids.Order());
+    }
+
     private static Scene Restored(string systemId, ReplicationSpec? spec = null)
     {
         var scene = Declared(spec ?? Blocking);

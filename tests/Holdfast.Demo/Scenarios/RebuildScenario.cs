@@ -11,7 +11,7 @@ namespace Holdfast.Demo.Scenarios;
 
 /// <summary>
 /// All hosts and disks of a cluster are destroyed. It is rebuilt on hosts with other names, addresses and devices, with
-/// the commands on the vault's recovery sheet.
+/// the commands on the vault's recovery sheet. The first rebuild goes back too far, and the second forward again.
 /// </summary>
 internal sealed class RebuildScenario : IScenario
 {
@@ -72,7 +72,7 @@ internal sealed class RebuildScenario : IScenario
         await web.PowerOnAsync();
         var former = await CreateServicesAsync(site);
         var password = await ShellAsync(former.Hosts[0], "holdfast database credentials orders --password");
-        await WriteAndBackUpAsync(site, former, web, password);
+        var tooEarly = await WriteAndBackUpAsync(site, former, web, password);
 
         site.Say("Destroying all hosts and disks, and creating a cluster of x, y and z…");
         await Task.WhenAll(former.Hosts.Select(host => host.PowerOffAsync()));
@@ -97,18 +97,20 @@ internal sealed class RebuildScenario : IScenario
         observer.Assign(Disks[0], disks[0]);
 
         var devices = string.Join(',', Disks.Select(name => $"{name}/disk=/dev/shared/new-{name}"));
-        string[] commands = [$"{await FindOnSheetAsync(hosts[0], "restore")} --yes --devices {devices}"];
+        var rebuild = $"{await FindOnSheetAsync(hosts[0], "restore")} --yes --devices {devices}";
         var plain = await TimePlainRestoresAsync(hosts[0]);
-        var started = BootClock.Now;
-        foreach (var command in commands)
-        {
-            site.Say(command);
-            site.Say(await ShellAsync(hosts[0], $"{UseSheet}; {command}"));
-        }
+        var first = await TimeAsync($"{rebuild} --as-of {tooEarly:O}");
+        var tables = await UntilAsync(site.Lab.Client, Sql(password, "select to_regclass('records') is null"));
+        Check(tables.Trim() == "t", "the first rebuild did not go back to before the table");
 
-        var took = BootClock.Now - started;
+        site.Say("That was too far: the database lacks its table. Rebuilding again…");
+        await ShellAsync(
+            hosts[0],
+            $"for role in {string.Join(' ', Disks)} orders; do holdfast role stop $role --wait; done"
+        );
+        var took = await TimeAsync($"{rebuild} --overwrite --no-safety-copy");
         site.Say(
-            $"Commands until the services ran: {commands.Length}. They took {took.TotalSeconds:0.0} s, "
+            $"One command for each rebuild. They took {first.TotalSeconds:0.0} s and {took.TotalSeconds:0.0} s, "
                 + $"and plain restores of the same data {plain.TotalSeconds:0.0} s."
         );
 
@@ -129,10 +131,19 @@ internal sealed class RebuildScenario : IScenario
         {
             Figures = new Dictionary<string, double>
             {
-                ["commands"] = commands.Length,
+                ["commands"] = 1,
+                ["firstRebuildMs"] = Math.Round(first.TotalMilliseconds),
                 ["plainRestoresMs"] = Math.Round(plain.TotalMilliseconds),
             },
         };
+
+        async Task<TimeSpan> TimeAsync(string command)
+        {
+            var started = BootClock.Now;
+            site.Say(command);
+            site.Say(await ShellAsync(hosts[0], $"{UseSheet}; {command}"));
+            return BootClock.Now - started;
+        }
     }
 
     /// <summary>Returns the command of the sheet's step whose description ends with these words.</summary>
@@ -176,7 +187,13 @@ internal sealed class RebuildScenario : IScenario
         return cluster;
     }
 
-    private static async Task WriteAndBackUpAsync(ScenarioSite site, LabCluster cluster, LabHost web, string password)
+    /// <returns>A time before the database had its records.</returns>
+    private static async Task<DateTimeOffset> WriteAndBackUpAsync(
+        ScenarioSite site,
+        LabCluster cluster,
+        LabHost web,
+        string password
+    )
     {
         site.Say($"Writing {Records} numbered records to each, and backing them up…");
         var admin = cluster.Hosts[0];
@@ -212,6 +229,7 @@ internal sealed class RebuildScenario : IScenario
         );
 
         // These rows are only in the WAL.
+        var before = TimeProvider.System.GetUtcNow();
         await ShellAsync(
             site.Lab.Client,
             Sql(password, $"create table records as select generate_series(1, {Records}) id")
@@ -223,6 +241,7 @@ internal sealed class RebuildScenario : IScenario
         );
         var wal = (await JobsAsync(cluster)).Single(job => job.Name.EndsWith("-log", StringComparison.Ordinal));
         await ShellAsync(admin, $"holdfast job run {wal.Name} --wait");
+        return before;
     }
 
     private static async Task CheckBackupsAsync(LabCluster cluster, LabHost web)

@@ -23,10 +23,14 @@ public sealed class RewindTests(ThreeDatabaseNodes lab) : IClassFixture<ThreeDat
         await database.SqlAsync("CREATE TABLE days AS SELECT 'mon' AS day");
         var time = await database.SqlAsync("SELECT to_json(clock_timestamp()) #>> '{}'");
         await database.SqlAsync("INSERT INTO days VALUES ('tue')");
+        var abandoned = await database.SqlAsync("SELECT to_json(clock_timestamp()) #>> '{}'");
+        await database.SqlAsync("INSERT INTO days VALUES ('thu')");
         var settings = await database.SqlAsync(Settings);
 
         var started = await database.SqlAsync("SELECT pg_postmaster_start_time()");
         Assert.Contains("target-too-early", await a.ShellAsync($"! {Rewind} --target-time 2001-01-01T00:00:00Z 2>&1"));
+        var preview = await a.ShellAsync($"! {Rewind} --dry-run --target-time 2001-01-01T00:00:00Z 2>&1");
+        Assert.Contains("target-too-early", preview);
         Assert.Equal(started, await database.SqlAsync("SELECT pg_postmaster_start_time()"));
 
         var output = await RunAsync($"{Rewind} --target-time {time}");
@@ -45,6 +49,12 @@ public sealed class RewindTests(ThreeDatabaseNodes lab) : IClassFixture<ThreeDat
         await RunAsync(
             $"{output[output.IndexOf("holdfast database rewind", StringComparison.Ordinal)..].Trim()} --yes"
         );
+        Assert.Equal("mon thu tue", await database.SqlAsync(Days));
+
+        await database.HealthyAsync();
+        await RunAsync($"{Rewind} --target-time {time}");
+        await database.HealthyAsync();
+        await RunAsync($"{Rewind} --target-time {abandoned}");
         Assert.Equal("mon tue", await database.SqlAsync(Days));
     }
 

@@ -19,6 +19,11 @@ public sealed partial class VolumeRecoveryTests
         Assert.Contains("accept-data", await a.ShellAsync($"! holdfast role start {Role} --wait 2>&1"));
 
         await a.ShellAsync($"holdfast resource accept-data {Role} disk --yes && holdfast role start {Role} --wait");
+
+        var uuid = Guid.NewGuid();
+        await a.ShellAsync($"holdfast role stop {Role} --wait; mkfs.ext4 -q -F -U {uuid} {Device}");
+        await a.ShellAsync($"holdfast resource accept-data {Role} disk --uuid {uuid} --yes");
+        await a.ShellAsync($"holdfast role start {Role} --wait");
     }
 
     [ClusterFact]

@@ -136,11 +136,12 @@ public sealed partial class VolumeRecoveryTests(ManagedNodesWithDiskAndSpare lab
         );
         await lab.OnlineAsync(Role, a);
         await a.ShellAsync($"echo mon | tee {Data}/day {Data}/wal/day; holdfast job run nightly --wait");
+        var monday = (await a.ShellAsync($"ls {_directory}/snapshots")).Trim();
         await a.ShellAsync($"echo tue | tee {Data}/day {Data}/wal/day; : >{Starts}");
 
         await b.ShellAsync($"{UndoOf(await Cluster.CommandAsync(b, [.. Recover, "--yes"]))} --yes");
         await lab.UntilAsync(async () => await CountStartsAsync() == 2, "the service has started twice");
-        var one = await b.ShellAsync($"holdfast recover volume {Role}/wal {Vault} --yes 2>&1");
+        var one = await b.ShellAsync($"holdfast recover volume {Role}/wal {Vault} --snapshot {monday} --yes 2>&1");
         Assert.Contains($"Role {Role} stays stopped", one);
         Assert.Equal("offline", (await Cluster.RoleAsync(b, Role)).Text("desired"));
 
@@ -148,7 +149,7 @@ public sealed partial class VolumeRecoveryTests(ManagedNodesWithDiskAndSpare lab
         await a.ShellAsync(
             $"dd if=/dev/zero of={Device} bs=1M count=4 oflag=direct conv=fsync; holdfast role start {Role}"
         );
-        await Cluster.CommandAsync(b, [.. Recover, "--filesystem", "ext4", "--yes"]);
+        await Cluster.CommandAsync(b, [.. Recover, "--snapshot", monday, "--filesystem", "ext4", "--yes"]);
 
         await lab.UntilAsync(async () => await CountStartsAsync() == 3, "the service has started again");
         Assert.Equal("mon mon\ntue tue\nmon mon\n", await a.ShellAsync($"cat {Starts}"));
@@ -275,7 +276,7 @@ public sealed partial class VolumeRecoveryTests(ManagedNodesWithDiskAndSpare lab
         }
     }
 
-    private static string UndoOf(string output) => output.TrimEnd().Split("To undo the recovery: ")[^1];
+    private static string UndoOf(string output) => output.Split("To undo the recovery: ")[^1].Split('\n')[0];
 
     private static bool IsFilesPhase(string[] arguments) => arguments is [_, "helper", "write-back-files", ..];
 
@@ -343,6 +344,8 @@ public sealed partial class VolumeRecoveryTests(ManagedNodesWithDiskAndSpare lab
     /// <summary>Kills a command on c during its write-back, which stalls until the returned process is killed.</summary>
     private async Task<HostProcess> InterruptRecoveryAsync(Window window)
     {
+        // The stall counts snapshots, so the backup that the previous recovery started must be over.
+        await Cluster.CommandAsync(lab["c"], "job", "run", "nightly", "--wait");
         var (c, stall) = (lab["c"], await StallRestoresAsync());
         var command = c.Start(["holdfast", .. Recover, "--yes"]);
         await lab.UntilAsync(() => Cluster.Hosts.Any(IsRestoring), "a node restores the files");
@@ -356,7 +359,7 @@ public sealed partial class VolumeRecoveryTests(ManagedNodesWithDiskAndSpare lab
         {
             await window.GoAsync("/disaster-recovery", "Disaster recovery");
             await Assertions
-                .Expect(window.Page.GetByRole(AriaRole.Row).Filter(new() { HasText = "Step 4 of 5" }))
+                .Expect(window.Page.GetByRole(AriaRole.Row).Filter(new() { HasText = "Step 4 of 7" }))
                 .ToContainTextAsync(state);
         }
     }

@@ -3,6 +3,7 @@ using System.Net;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Roles;
+using Holdfast.Cluster.Settings;
 using Holdfast.Contracts.Coverage;
 using Holdfast.Contracts.History;
 using Holdfast.Contracts.Nodes;
@@ -44,6 +45,7 @@ internal sealed class CoverageWorld
     public List<SyncInfo> Syncs { get; } = [];
     public Dictionary<string, IPAddress[]> Hosts { get; } = [];
     public Dictionary<string, DateTimeOffset> Predecessors { get; } = [];
+    public List<RecoveryFork> Forks { get; } = [];
     public bool IsPrivileged { get; set; } = true;
 
     /// <summary>Gets or sets what is known of a job beside its declaration.</summary>
@@ -60,6 +62,7 @@ internal sealed class CoverageWorld
             ) with
             {
                 SharedVolumes = _disks,
+                Forks = Forks,
                 Roles =
                 [
                     .. _roles.Select(role => new RoleSummary(

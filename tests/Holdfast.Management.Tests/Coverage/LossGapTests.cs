@@ -4,6 +4,7 @@ using Holdfast.Contracts.Coverage;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Management.Alerts;
 using Holdfast.Management.Coverage;
+using Holdfast.Management.Repository.Rows;
 using Holdfast.Model.Presence;
 using static Holdfast.Management.Tests.Coverage.CoverageWorld;
 
@@ -93,6 +94,26 @@ public sealed class LossGapTests
         _world.Runs = job => job.IsWal ? runs(job) : job with { Info = Info("base") with { Last = last } };
 
         Assert.Contains(_world.Evaluate().Notices!, notice => notice.Contains("shop.visits"));
+    }
+
+    [Fact]
+    public void A_recovered_database_is_protected_up_to_its_recovered_point_until_the_next_base_backup()
+    {
+        var facts = new CatalogFacts
+        {
+            Consistency = "application",
+            Cluster = "1",
+            DatabaseBackup = "full",
+        };
+        _world.Snapshot(facts, ["/data"], hoursAgo: 10, host: "orders");
+        _world.Forks.Add(new(["host:orders"], Now.AddHours(-20)) { At = Now.AddHours(-2) });
+
+        Assert.Equal(Now.AddHours(-20), Assert.Single(Item.Copies).Time);
+        Assert.Contains(Item.Gaps, gap => gap.Kind == CoverageGap.LogGap);
+
+        _world.Snapshot(facts, ["/data"], hoursAgo: 1, host: "orders");
+        Assert.Equal(Now, Assert.Single(Item.Copies).Time);
+        Assert.DoesNotContain(Item.Gaps, gap => gap.Kind == CoverageGap.LogGap);
     }
 
     [Fact]

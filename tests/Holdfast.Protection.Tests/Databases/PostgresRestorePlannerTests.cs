@@ -121,6 +121,27 @@ public sealed class PostgresRestorePlannerTests
         Assert.Equal(new RecoveryTarget.Place("0/500005") { Timeline = 1, IsExclusive = true },
             Plan(Chain([2], [(1, 2, 7)], (2, 1, 5)), RecoveryTarget.Latest with { Timeline = 2 }).Target);
 
+    // Timeline 2 began at minute 10 and timeline 3 at minute 20. Both went back into timeline 1.
+    [Theory]
+    [InlineData(2u, "before 2026-11-21", 7.5, 1u)]
+    [InlineData(2u, "no recovery target specified", 7.5, 2u)]
+    [InlineData(2u, "before 2026-11-21", 12, 2u)]
+    [InlineData(3u, "before 2026-11-21", 12, 2u)]
+    [InlineData(3u, "before 2026-11-21", 21, 3u)]
+    public void A_time_follows_the_timeline_that_was_in_service_then(
+        uint present, string reason, double minute, uint expected)
+    {
+        var chain = Chain([2], [(1, 2, 9), (2, 4, 15), (3, 6, 25)]) with
+        {
+            Histories = new uint[] { 2, 3 }.ToDictionary(number => number, number => (
+                TimelineHistory.Parse(number, $"1\t0/{2 * number}00005\t{reason}"),
+                File(WalFiles.HistoryName(number), 10 * (number - 1)))),
+        };
+        var target = new RecoveryTarget.Moment(At(minute)) { Timeline = present };
+
+        Assert.Equal(expected, FormerTimeline.Find(chain, target, target.Time));
+    }
+
     private static void Refused(string code, PostgresChain chain, RecoveryTarget target) => Assert.Equal(code, Assert.Throws<HoldfastException>(() => Plan(chain, target)).Code);
 
     private static PostgresRestorePlan Plan(PostgresChain chain, RecoveryTarget target) => PostgresRestorePlanner.Plan(chain, target, null);

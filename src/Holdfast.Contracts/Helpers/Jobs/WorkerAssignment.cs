@@ -33,6 +33,9 @@ public sealed record WorkerAssignment
     /// <summary>Gets the clusters that this one was restored from; null for none.</summary>
     public IReadOnlyList<ClusterPredecessor>? Predecessors { get; init; }
 
+    /// <inheritdoc cref="ClusterSettings.Forks"/>
+    public IReadOnlyList<RecoveryFork>? Forks { get; init; }
+
     /// <summary>Gets the IDs of the cluster's data: disks by <c>ROLE/RESOURCE</c>, databases by backup name.</summary>
     public IReadOnlyDictionary<string, string>? DataIds { get; init; }
 

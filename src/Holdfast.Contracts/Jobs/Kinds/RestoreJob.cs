@@ -31,6 +31,9 @@ public sealed record RestoreJob(
     /// <summary>Gets the keys that change the replay of a binary log.</summary>
     public static IReadOnlyList<string> ReplayKeys { get; } = ["skip-gtids", "skip-tables", "server-options"];
 
+    /// <summary>Gets the keys for files that need the record format of forks.</summary>
+    public static IReadOnlyList<string> RecoveryKeys { get; } = ["delete", "ownership-by-name"];
+
     public static JobKind<RestoreJob> Kind { get; } =
         new(
             "restore",
@@ -43,6 +46,8 @@ public sealed record RestoreJob(
                     "Restore only the paths that match these patterns; a backslash makes [, * or ? literal. Required if the target is /."
                 ),
                 SharedKeys.Overwrite,
+                Text("delete", "Delete files that the snapshot lacks: on or off (the default). It needs overwrite."),
+                Text("ownership-by-name", "Find owners and the accounts in ACLs by name: on or off (the default)."),
                 Text(
                     "inside",
                     "Restore files from inside a volume image: on or off (the default). Paths are as the guest sees them, or begin with a volume such as /p1."
@@ -84,6 +89,11 @@ public sealed record RestoreJob(
     /// <summary>Gets the directory of the PostgreSQL binaries; null for the distribution's.</summary>
     public string? Programs { get; init; }
 
+    /// <summary>Gets whether selected files that are not in the snapshot are deleted.</summary>
+    public bool Delete { get; init; }
+
+    public bool OwnershipByName { get; init; }
+
     /// <summary>Gets whether to restore the files inside an image, instead of the image.</summary>
     public bool Inside { get; init; }
 
@@ -101,6 +111,8 @@ public sealed record RestoreJob(
             ? keys.Add("snapshot", Snapshot)
                 .Add("include", Include)
                 .Add("overwrite", Overwrite)
+                .Add("delete", Delete)
+                .Add("ownership-by-name", OwnershipByName)
                 .Add("inside", Inside)
                 .Add(ImageKeys.With.Name, InsideOptions?.With)
                 .Add(ImageKeys.LuksKeyFiles.Name, InsideOptions?.LuksKeyFiles)
@@ -138,6 +150,8 @@ public sealed record RestoreJob(
             reader.Refuse("target", "can be / only for files that are selected with include.");
         if (!reader.Switch("inside"))
             reader.RefuseAny("needs inside: on.", [.. ImageKeys.Names]);
+        if (reader.Switch("delete") && !reader.Switch("overwrite"))
+            reader.Refuse("delete", "needs overwrite: on.");
         if (reader.Has("database"))
             return new(vault, target, null, [], Overwrite: false, ReadDatabase(reader))
             {
@@ -167,6 +181,8 @@ public sealed record RestoreJob(
             reader.Switch("overwrite")
         )
         {
+            Delete = reader.Switch("delete"),
+            OwnershipByName = reader.Switch("ownership-by-name"),
             Inside = reader.Switch("inside"),
             InsideOptions = new InsideOptions(
                 reader.List(ImageKeys.With.Name),
@@ -179,7 +195,10 @@ public sealed record RestoreJob(
 
     private static DatabaseWanted ReadDatabase(JobOptionsReader reader)
     {
-        reader.RefuseAny("cannot be combined with database.", "snapshot", "include", "overwrite", "inside");
+        reader.RefuseAny(
+            "cannot be combined with database.",
+            ["snapshot", "include", "overwrite", "inside", .. RecoveryKeys]
+        );
         if (
             RecoveryTargets.Where(key => reader.Text(key) is not (null or "off")).ToList()
             is [var first, var second, ..]

@@ -31,6 +31,8 @@ public static class PostgresRestorePlanner
         if (chain.Bases.Count == 0) throw new HoldfastException(ErrorKind.NotFound, "database.no-base", "The vault has WAL for this database, but no base backup.", "Take one: holdfast database backup");
         var candidates = chain.Bases.Where(each => baseId is null || each.Snapshot.Snapshot.Id.StartsWith(baseId, StringComparison.Ordinal)).ToList();
         if (candidates.Count == 0) throw new HoldfastException(ErrorKind.NotFound, "database.no-base", $"No base backup of this database has an id that begins with '{baseId}'.", "List the backups: holdfast database list");
+        if (target.InServiceAt is { } then)
+            target = target with { Timeline = FormerTimeline.Find(chain, target, then), InServiceAt = null };
         var number = target.Timeline ?? new TimelineSelector(chain, target).Select(baseId is null ? null : candidates[^1].Base);
         var timeline = TimelineOf(chain, number, target.Timeline);
         if (target is RecoveryTarget.End && EndOfEmpty(chain, timeline) is { } fork) return Plan(chain, fork, baseId);

@@ -10,11 +10,15 @@ public sealed record TimelineHistory(uint Timeline, IReadOnlyList<(uint Timeline
     /// <summary>The first timeline has no history.</summary>
     public static TimelineHistory First { get; } = new(1, []);
 
+    /// <summary>Gets the timelines that were left at a recovery target, and not at their end.</summary>
+    public IReadOnlyList<uint> LeftEarly { get; init; } = [];
+
     /// <summary>Reads a <c>.history</c> file.</summary>
     /// <exception cref="HoldfastException"><c>database.history-damaged</c></exception>
     public static TimelineHistory Parse(uint timeline, string text)
     {
         var switches = new List<(uint, Lsn)>();
+        List<uint> leftEarly = [];
         foreach (var line in text.Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries).Where(line => line[0] != '#'))
         {
             var fields = line.Split(['\t', ' '], StringSplitOptions.RemoveEmptyEntries);
@@ -24,9 +28,11 @@ public sealed record TimelineHistory(uint Timeline, IReadOnlyList<(uint Timeline
             }
 
             switches.Add((before, until));
+            // Otherwise, the reason is "no recovery target specified". PostgreSQL does not translate it.
+            if (fields is [_, _, not "no", ..]) leftEarly.Add(before);
         }
 
-        return new(timeline, switches);
+        return new(timeline, switches) { LeftEarly = leftEarly };
     }
 
     /// <summary>Whether a timeline leads here, and a place on it lies before it was left.</summary>

@@ -1,3 +1,4 @@
+using Holdfast.Contracts.DisasterRecovery;
 using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Policies;
@@ -28,7 +29,11 @@ internal sealed class VaultRetention
         _byId = all.ToDictionary(snapshot => snapshot.Id);
         _chains = new(all);
         Own = new() { Owner = ClusterSelection.ForRemoval(context, all) };
-        Points = [.. all.Where(Own.Matches).Select(_chains.Describe)];
+        var own = all.Where(Own.Matches).ToList();
+        var branch = new SnapshotSelector(now) { Forks = context.Forks.ToHistory() }.WithForksIn(own);
+        Points = own.ConvertAll(one =>
+            branch.IsAbandoned(one) ? _chains.Describe(one) with { IsAbandoned = true } : _chains.Describe(one)
+        );
     }
 
     /// <summary>Gets the filter for the cluster's own snapshots outside the trash.</summary>

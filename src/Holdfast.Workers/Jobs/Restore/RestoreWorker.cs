@@ -64,6 +64,9 @@ internal sealed class RestoreWorker(TimeProvider time) : Worker<RestoreJob>(Rest
                 // The leash ends all processes of a job with it, so no other command may depend on its helper.
                 Inside = job.Inside ? new(job.InsideOptions ?? new()) { SharesHelper = false } : null,
                 Verify = true,
+                OwnershipByName = job.OwnershipByName,
+                // After an interruption, an application may have created the extra files.
+                ConfirmDelete = job.Delete ? RequireFirstAttempt : null,
                 ConfirmOverwrite = ConfirmAsync,
             },
             stop
@@ -79,6 +82,12 @@ internal sealed class RestoreWorker(TimeProvider time) : Worker<RestoreJob>(Rest
         return (RepairFailure(restore.Snapshot, job.Target) ?? outcome.MatchFailure) is { } lack
             ? WorkerReport.Partial(ResultOf(lack) with { Figures = result.Figures })
             : result;
+
+        void RequireFirstAttempt()
+        {
+            if (assignment.Checkpoint is not null)
+                throw Interrupted(assignment.Job, job.Target);
+        }
 
         async Task ConfirmAsync(bool inPlace, Func<Task<string?>> findConflict)
         {

@@ -33,6 +33,7 @@ internal sealed class RoleOptions
         "--no-lock",
         "--delete",
         "--no-sparse",
+        "--ownership-by-name",
         "--inside",
     ];
 

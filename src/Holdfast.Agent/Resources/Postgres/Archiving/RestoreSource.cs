@@ -21,6 +21,9 @@ public static partial class RestoreSource
     public const string UntilSnapshot = "until-snapshot";
     public const string ReplaceSource = "replace-source";
 
+    /// <summary>Only a rewind has this key. See <see cref="DatabaseWanted.FollowsTime"/>.</summary>
+    internal const string FollowsTime = "follows-time";
+
     private static readonly string[] Required = [Vault, PasswordFile, Database];
     private static readonly string[] Targets = [TargetTime, TargetLsn, TargetXid, Immediate];
     private static readonly string[] Keys = [.. Required, .. Targets, Id, Timeline, Base, UntilSnapshot, ReplaceSource];
@@ -56,7 +59,10 @@ public static partial class RestoreSource
             map.GetValueOrDefault(Base),
             ReplaceSource: IsOn(map, ReplaceSource),
             UntilSnapshot: map.GetValueOrDefault(UntilSnapshot)
-        );
+        )
+        {
+            FollowsTime = IsOn(map, FollowsTime),
+        };
 
         T? Parse<T>(string key)
             where T : struct, IParsable<T> =>

@@ -1,0 +1,42 @@
+namespace Holdfast.Protection.Databases.Postgres;
+
+/// <summary>Finds the timeline that had a database's state at a given time (ADR 168). Pure.</summary>
+internal static class FormerTimeline
+{
+    /// <exception cref="HoldfastException"><see cref="TimelineSelector.Diverged"/></exception>
+    public static uint Find(PostgresChain chain, RecoveryTarget target, DateTimeOffset time)
+    {
+        var present = target.Timeline ?? new TimelineSelector(chain, RecoveryTarget.Latest).Select(named: null);
+        if (!chain.Histories.TryGetValue(present, out var known))
+            return present;
+
+        var path = known.History.Switches.Select(step => step.Timeline).Append(present).ToList();
+        var then = chain
+            .Histories.Keys.Union(path)
+            .Where(number => number <= present && !(BeginningOf(chain, number) > time))
+            .DefaultIfEmpty(path[0])
+            .Max();
+        if (!path.Contains(then))
+            return RequireAlone(chain, then, path.Last(number => number < then), time);
+
+        // After a failover, the next timeline has all of the WAL, while the former may lack its last segment.
+        return target is RecoveryTarget.Moment
+            ? path.First(number => number == present || (number >= then && known.History.LeftEarly.Contains(number)))
+            : then;
+    }
+
+    private static DateTimeOffset? BeginningOf(PostgresChain chain, uint timeline) =>
+        chain.Reservations.LastOrDefault(reservation => reservation.Timeline == timeline)?.Time
+        ?? chain.Histories.GetValueOrDefault(timeline).File?.WrittenAt;
+
+    // A copy that was started as a replacement has written beside production.
+    private static uint RequireAlone(PostgresChain chain, uint timeline, uint earlier, DateTimeOffset time) =>
+        chain.Segments.Any(segment => segment.Key.Timeline == earlier && segment.Value?.WrittenAt > time)
+            ? throw new HoldfastException(
+                ErrorKind.Conflict,
+                TimelineSelector.Diverged,
+                $"The timelines {earlier} and {timeline} of this database were both in use at {time.UtcDateTime:u}.",
+                "Choose one with --timeline."
+            )
+            : timeline;
+}
