@@ -26,7 +26,7 @@ public sealed class ArchitectureTests
     [InlineData("Holdfast.Workers", "DiskInspector RecoveryPaths")]
     [InlineData(
         "Holdfast.DisasterRecovery",
-        "DeclarationReader Dependencies DiskEncryption DiskInspector MachineGauge RecoveryKey "
+        "DeclarationReader Dependencies DiskEncryption DiskInspector MachineGauge MemberPaths RecoveryKey "
             + "ReplacementToken SpecCompiler"
     )]
     public void A_service_uses_only_the_agents_stateless_readers(string assembly, string types) =>

@@ -59,10 +59,10 @@ internal sealed class DatabaseFeature(
             service.UpgradeAsync(http.Role(), request, http.RequestAborted)
         );
         routes.Map(ReplicatedDatabaseApi.RollBack, http => service.RollBackAsync(http.Role(), http.RequestAborted));
-        var rewinds = new RewindService(operations.Cluster, vaults, node.Journal, node.Time);
+        var rewinds = new RewindService(operations.Cluster, node.Journal, node.Time);
         routes.Map(ReplicatedDatabaseApi.Rewind, (http, request) => rewinds.BeginAsync(http.Role(), request));
         routes.Map(ReplicatedDatabaseApi.PreviewRewind, (http, request) =>
-            rewinds.PreviewAsync(http, http.Role(), request)
+            rewinds.PreviewAsync(http.Role(), request, (primary, look) => vaults.LookAtNodeAsync(http, primary, look))
         );
         routes.Map(ReplicatedDatabaseApi.Reinit, http =>
             service.ReinitAsync(http.Role(), http.Node(), http.RequestAborted)

@@ -1,23 +1,16 @@
 using Holdfast.Agent.Events;
 using Holdfast.Agent.Operations;
 using Holdfast.Agent.Resources.Postgres.Archiving;
-using Holdfast.Agent.Vaults;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Replication;
 using Holdfast.Contracts.Databases;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Store.Registry;
-using Microsoft.AspNetCore.Http;
 
 namespace Holdfast.Agent.Databases;
 
 /// <summary>Hands a rewind to a database's primary.</summary>
-internal sealed class RewindService(
-    ClusterOperations cluster,
-    VaultFeature vaults,
-    EventJournal journal,
-    TimeProvider time
-)
+internal sealed class RewindService(ClusterOperations cluster, EventJournal journal, TimeProvider time)
 {
     private static readonly string[] FinalErrors =
     [
@@ -29,11 +22,15 @@ internal sealed class RewindService(
     private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
 
-    public async Task<string> PreviewAsync(HttpContext http, RoleName name, DatabaseRewindRequest request)
+    public async Task<string> PreviewAsync(
+        RoleName name,
+        DatabaseRewindRequest request,
+        Func<NodeName, LookRequest, Task> look
+    )
     {
         var (view, seen) = cluster.CurrentSituation();
         var rewind = RewindRequests.Begin(view, seen, name, request);
-        await RequireTargetAsync(http, name, view.ReplicationOf(name)!.Primary.Node, rewind);
+        await RequireTargetAsync(name, rewind, preview => look(view.ReplicationOf(name)!.Primary.Node, preview));
         var target = request switch
         {
             { TargetTime: { } at } => $"{at.UtcDateTime:u}",
@@ -72,10 +69,10 @@ internal sealed class RewindService(
         bool IsUnanswered() => cluster.Situation().View.RewindOf(name)?.Phase == RewindPhase.Requested;
     }
 
-    private async Task RequireTargetAsync(HttpContext http, RoleName name, NodeName primary, RewindRecord rewind)
+    private static async Task RequireTargetAsync(RoleName name, RewindRecord rewind, Func<LookRequest, Task> look)
     {
         var source = rewind.Source;
-        var look = new LookRequest(
+        var preview = new LookRequest(
             LookKind.RestorePreview,
             source[RestoreSource.Vault],
             source[RestoreSource.PasswordFile],
@@ -87,7 +84,7 @@ internal sealed class RewindService(
         );
         try
         {
-            await vaults.LookAtNodeAsync(http, primary, look);
+            await look(preview);
         }
         catch (HoldfastException error) when (FinalErrors.Contains(error.Code))
         {

@@ -11,7 +11,6 @@ namespace Holdfast.Contracts.DisasterRecovery;
 [JsonSerializable(typeof(RestoreQuorumRequest))]
 [JsonSerializable(typeof(ProbeRequest))]
 [JsonSerializable(typeof(ProbeResult))]
-[JsonSerializable(typeof(Cluster.Settings.RecoveryFork))]
 [JsonSerializable(typeof(InspectDiskRequest))]
 [JsonSerializable(typeof(FindSnapshotRequest))]
 [JsonSerializable(typeof(PlannedRecovery))]

@@ -41,6 +41,7 @@ namespace Holdfast.Contracts.Nodes;
 [JsonSerializable(typeof(ServiceInspection))]
 [JsonSerializable(typeof(MoveRequest))]
 [JsonSerializable(typeof(AcceptDataRequest))]
+[JsonSerializable(typeof(Cluster.Settings.RecoveryFork))]
 [JsonSerializable(typeof(Vms.VmStatus))]
 [JsonSerializable(typeof(Vms.VmResizeRequest))]
 [JsonSerializable(typeof(MaintenanceRequest))]

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Holdfast.Cluster.Settings;
 using Holdfast.Contracts.DisasterRecovery;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Model.Points;
 
 namespace Holdfast.DisasterRecovery.Volumes;
@@ -24,7 +25,7 @@ internal static class VolumeClosing
         {
             Parameters = new Dictionary<string, string>(plan.Parameters)
             {
-                [ForkKey] = JsonSerializer.Serialize(fork, DisasterRecoveryJson.Default.RecoveryFork),
+                [ForkKey] = JsonSerializer.Serialize(fork, ApiJson.Default.RecoveryFork),
                 [BackupsKey] = string.Join(',', jobs),
             },
         };
@@ -36,7 +37,7 @@ internal static class VolumeClosing
         var steps = volume.All;
         if (!plan.Parameters.TryGetValue(ForkKey, out var json))
             return steps;
-        var fork = JsonSerializer.Deserialize(json, DisasterRecoveryJson.Default.RecoveryFork)!;
+        var fork = JsonSerializer.Deserialize(json, ApiJson.Default.RecoveryFork)!;
         var record = ClosingSteps.RecordFork(plan.ClusterId, fork);
         List<ScenarioStep> all = [.. steps.SkipLast(1), record with { RunAsync = RecordAsync }, steps[^1]];
         if (plan.Parameters[BackupsKey].Split(',', StringSplitOptions.RemoveEmptyEntries) is [_, ..] jobs)
