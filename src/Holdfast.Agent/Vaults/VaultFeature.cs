@@ -41,9 +41,7 @@ internal sealed class VaultFeature(
         LookAtNodeAsync(http, http.Node(), request);
 
     public Task<byte[]> LookAtNodeAsync(HttpContext http, NodeName name, LookRequest request) =>
-        operations.Cluster.FindNode(name).Value is var record && peers.ClientFor(record) is { } peer
-            ? peer.LookAsync(record, request, http.RequestAborted)
-            : LookAsync(http, request);
+        Remote(name) is var (peer, at) ? peer.LookAsync(at, request, http.RequestAborted) : LookAsync(http, request);
 
     public void MapEndpoints(NodeRoutes routes)
     {
@@ -78,9 +76,11 @@ internal sealed class VaultFeature(
         );
 
     /// <summary>The node in the path; null when it is this one.</summary>
-    private (PeerClient Peer, NodeRecord Node)? Remote(HttpContext http)
+    private (PeerClient Peer, NodeRecord Node)? Remote(HttpContext http) => Remote(http.Node());
+
+    private (PeerClient Peer, NodeRecord Node)? Remote(NodeName name)
     {
-        var record = operations.Cluster.FindNode(http.Node()).Value;
+        var record = operations.Cluster.FindNode(name).Value;
         return peers.ClientFor(record) is { } peer ? (peer, record) : null;
     }
 

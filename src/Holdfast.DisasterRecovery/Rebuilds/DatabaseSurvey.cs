@@ -96,10 +96,8 @@ internal sealed class DatabaseSurvey(
             var plan = await PlanAsync(chain, request =>
                 DatabaseEngines.Create(facts.Engine, new() { Name = name }).RestoreAsync(request, cancellationToken)
             );
-            var (time, isPostgres) = (
-                (plan.Target as RecoveryTarget.Moment)?.Time,
-                facts.Engine == PostgresEngine.EngineName
-            );
+            var time = (plan.Target as RecoveryTarget.Moment)?.Time;
+            var isPostgres = facts.Engine == PostgresEngine.EngineName;
             if (time is null && selector.AsOf is not null)
                 warnings.Add($"The log of database {name} ends before --as-of, so it is replayed to its end.");
             return point with

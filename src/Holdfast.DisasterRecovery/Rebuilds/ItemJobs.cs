@@ -21,11 +21,7 @@ internal sealed class ItemJobs(ClusterBackup backup, RebuildMapping mapping)
 
     /// <summary>The job that makes room for an item, and keeps what is there.</summary>
     public static ItemJob MakeRoomFor(RebuildItem item) =>
-        new(
-            $"Move {item.Name} to {item.Path}.before-rebuild",
-            Shell(KeepAside, item.Path, $"{item.Path}.before-rebuild"),
-            IsRemoved: true
-        );
+        new($"Move {item.Name} to {item.AsidePath}", Shell(KeepAside, item.Path, item.AsidePath), IsRemoved: true);
 
     /// <param name="excluded">The paths in it that come from other backups.</param>
     /// <param name="ofDisk">The snapshot of its disk, over whose files it is laid.</param>

@@ -49,6 +49,9 @@ internal sealed record RebuildItem(RebuildItemKind Kind, string Path, string Sou
     public long Bytes => Content?.Bytes ?? Snapshot?.Facts.UsedBytes ?? Snapshot?.Summary?.TotalBytesProcessed ?? 0;
 
     public string Name => $"{Path} on {Volume?.Id ?? Node}";
+
+    /// <summary>Gets where data that is in its way is kept.</summary>
+    public string AsidePath => $"{Path}.before-rebuild";
 }
 
 /// <param name="Description">An imperative phrase for the plan.</param>

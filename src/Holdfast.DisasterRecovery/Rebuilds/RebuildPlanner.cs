@@ -69,7 +69,7 @@ internal static class RebuildPlanner
             [
                 "The new cluster's users, API tokens, grants and settings, with those in the manifest.",
                 .. volumes.SelectMany(volume => volume.Overwrites),
-                .. facts.InTheWay.Select(item => $"{item.Name}, which is kept as {item.Path}.before-rebuild."),
+                .. facts.InTheWay.Select(item => $"{item.Name}, which is kept as {item.AsidePath}."),
             ],
             Blockers =
             [

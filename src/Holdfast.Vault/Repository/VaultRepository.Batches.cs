@@ -65,7 +65,8 @@ public sealed partial class VaultRepository
     {
         try
         {
-            await reader.ReadAsync(
+            await ReadPackAsync(
+                reader,
                 run[0].Pack,
                 run,
                 (blob, content) =>
@@ -73,7 +74,6 @@ public sealed partial class VaultRepository
                     receive(blob.Id, content);
                     return ValueTask.CompletedTask;
                 },
-                async (blob, damage) => await LoadCopyAsync(blob, cancellationToken) ?? throw damage,
                 cancellationToken
             );
         }

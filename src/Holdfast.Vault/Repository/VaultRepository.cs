@@ -174,7 +174,16 @@ public sealed partial class VaultRepository : IBlobSource, IBlobSink, IAsyncDisp
     /// <remarks>A damaged blob is taken from another pack if one has it. Memory: some 8 MiB and the largest blob twice.</remarks>
     /// <exception cref="HoldfastException"><c>blob.damaged</c>, <c>vault.damaged</c>, <c>vault.file-missing</c>, or what the back end says.</exception>
     public Task ReadPackAsync(BlobId pack, IReadOnlyList<PackedBlob> blobs, Func<PackedBlob, ReadOnlyMemory<byte>, ValueTask> receive, CancellationToken cancellationToken) =>
-        _packs.ReadAsync(pack, blobs, receive, async (blob, bad) => await LoadCopyAsync(blob, cancellationToken) ?? throw bad, cancellationToken);
+        ReadPackAsync(_packs, pack, blobs, receive, cancellationToken);
+
+    private Task ReadPackAsync(
+        PackReader reader,
+        BlobId pack,
+        IReadOnlyList<PackedBlob> blobs,
+        Func<PackedBlob, ReadOnlyMemory<byte>, ValueTask> receive,
+        CancellationToken token
+    ) => reader.ReadAsync(
+        pack, blobs, receive, async (blob, bad) => await LoadCopyAsync(blob, token) ?? throw bad, token);
 
     /// <summary>Reads the header at the end of a pack: what an index must say of it.</summary>
     /// <exception cref="HoldfastException"><c>vault.damaged</c>, <c>vault.file-missing</c>, or what the back end says.</exception>

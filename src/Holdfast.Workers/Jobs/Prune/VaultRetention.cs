@@ -31,9 +31,7 @@ internal sealed class VaultRetention
         Own = new() { Owner = ClusterSelection.ForRemoval(context, all) };
         var own = all.Where(Own.Matches).ToList();
         var branch = new SnapshotSelector(now) { Forks = context.Forks.ToHistory() }.WithForksIn(own);
-        Points = own.ConvertAll(one =>
-            branch.IsAbandoned(one) ? _chains.Describe(one) with { IsAbandoned = true } : _chains.Describe(one)
-        );
+        Points = own.ConvertAll(one => _chains.Describe(one) with { IsAbandoned = branch.IsAbandoned(one) });
     }
 
     /// <summary>Gets the filter for the cluster's own snapshots outside the trash.</summary>
