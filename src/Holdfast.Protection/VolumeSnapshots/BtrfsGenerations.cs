@@ -24,7 +24,8 @@ internal static class BtrfsGenerations
             throw VolumeCalls.Failed($"Cannot open '{subvolume}'", "freeze.failed");
         using var handle = new SafeFileHandle(descriptor, ownsHandle: true);
         var info = stackalloc byte[InfoBytes];
-        return LibC.ioctl(handle, GetSubvolumeInfo, info) == 0
+        // For a snapshot, Linux 6.18 fills in the structure and returns 1. Only a negative result is an error.
+        return LibC.ioctl(handle, GetSubvolumeInfo, info) >= 0
             ? *(ulong*)(info + offset)
             : throw VolumeCalls.Failed($"Cannot read the generation of '{subvolume}'", "freeze.failed");
     }
