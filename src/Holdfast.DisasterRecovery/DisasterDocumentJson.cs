@@ -17,6 +17,7 @@ namespace Holdfast.DisasterRecovery;
 [JsonSerializable(typeof(ManifestSaved))]
 [JsonSerializable(typeof(Runbook))]
 [JsonSerializable(typeof(Rebuilds.RebuildOrder))]
+[JsonSerializable(typeof(Rewinds.RewindOrder))]
 internal sealed partial class DisasterDocumentJson : JsonSerializerContext;
 
 internal static class VersionedJson

@@ -8,6 +8,7 @@ internal static class DisasterScenarios
         new SelectingScenario(new Nodes.NodeScenario()),
         new SelectingScenario(new Sites.NodesScenario()),
         new SelectingScenario(new Volumes.VolumeScenario()),
+        new SelectingScenario(new Rewinds.DatabaseScenario()),
         new SelectingScenario(new Storage.StorageScenario()),
         new SelectingScenario(new Sites.SiteScenario()),
         new SelectingScenario(new Rebuilds.ClusterScenario()),

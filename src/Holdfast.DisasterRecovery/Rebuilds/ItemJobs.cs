@@ -118,8 +118,8 @@ internal sealed class ItemJobs(ClusterBackup backup, RebuildMapping mapping)
         };
     }
 
-    private static CommandJob Shell(string script, string first, string second) =>
-        new(["/bin/sh", "-c", script, "sh", first, second]);
+    public static CommandJob Shell(string script, params string[] arguments) =>
+        new(["/bin/sh", "-c", script, "sh", .. arguments]);
 
     private CommandJob RecoverFleet(RebuildItem item, IEnumerable<string> options)
     {

@@ -1,7 +1,9 @@
+using System.Text.Json.Serialization;
 using Holdfast.Agent.Resources;
 using Holdfast.Cluster.Roles;
 using Holdfast.Cluster.Volumes;
 using Holdfast.Configuration;
+using Holdfast.Contracts.Jobs;
 using YamlDotNet.RepresentationModel;
 
 namespace Holdfast.DisasterRecovery.Rebuilds;
@@ -23,7 +25,7 @@ internal sealed record ItemOrder(
             .Concat(facts.Items)
             .SelectMany(item => item.Jobs, (item, job) => (Item: item, Job: job))
             .Select((one, index) => (one.Item, one.Job, Name: $"rebuild-{facts.Manifest.ShortId}-{index + 1}"))
-        group Declare(job.Name, job.Item, job.Job) by job.Item.Volume?.Role into jobs
+        group Declare(job.Name, job.Job, job.Item.Volume?.Role, job.Item.Node) with { ServerRole = job.Item.Volume?.Role ?? job.Item.Role } by job.Item.Volume?.Role into jobs
         let role = facts.Roles.FirstOrDefault(role => role.Name.Value == jobs.Key)
         select new ItemOrder(
             jobs.Key,
@@ -32,7 +34,8 @@ internal sealed record ItemOrder(
             [.. jobs]
         );
 
-    private static IEnumerable<string> ServicesOf(RoleSpec role)
+    /// <summary>The resources that run, apart from the disks and what those need.</summary>
+    public static IEnumerable<string> ServicesOf(RoleSpec role)
     {
         var storage = role
             .Resources.Where(resource => resource.Type is "disk" or VolumeSpec.ResourceType)
@@ -42,11 +45,12 @@ internal sealed record ItemOrder(
             select resource.Name.Value;
     }
 
-    private static DeclaredJob Declare(string name, RebuildItem item, ItemJob job)
+    /// <summary>Declares a job that runs with a role, or else on a node.</summary>
+    public static DeclaredJob Declare(string name, ItemJob job, string? role, string? node = null)
     {
-        YamlMappingNode placement = item.Volume is { } disk
-            ? new() { { "with", DeclarationWriter.Scalar(disk.Role) } }
-            : new() { { "required", DeclarationWriter.List([item.Node]) } };
+        YamlMappingNode placement = role is not null
+            ? new() { { "with", DeclarationWriter.Scalar(role) } }
+            : new() { { "required", DeclarationWriter.List([node]) } };
         YamlMappingNode keys = new()
         {
             { "kind", "Job" },
@@ -64,9 +68,23 @@ internal sealed record ItemOrder(
                 key,
                 value.Items is { } list ? DeclarationWriter.List(list) : DeclarationWriter.Scalar(value.Text!)
             );
-        return new(name, job.Description, DeclarationWriter.Text(keys), job.IsRemoved);
+        return new(name, job.Description, DeclarationWriter.Text(keys), job.IsRemoved)
+        {
+            Point = job.Options is RestoreJob { Database: { } point } restore
+                ? new(restore.FinalPath ?? restore.Target, point.Base!, point.Time, point.Timeline)
+                : null,
+        };
     }
 }
 
 /// <summary>An <see cref="ItemJob"/> as it is applied.</summary>
-internal sealed record DeclaredJob(string Name, string Description, string Yaml, bool IsRemoved);
+internal sealed record DeclaredJob(string Name, string Description, string Yaml, bool IsRemoved)
+{
+    /// <summary>Gets the point that it must reach, if it restores a database.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public PlannedPoint? Point { get; init; }
+
+    /// <summary>Gets the role that uses the restored data, if that is known.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? ServerRole { get; init; }
+}

@@ -1,6 +1,6 @@
-using Holdfast.Cluster.Jobs;
+using Holdfast.Cluster.Roles;
 using Holdfast.Contracts;
-using Holdfast.Contracts.Logs;
+using Holdfast.Contracts.Databases;
 using Holdfast.Contracts.Nodes;
 using Holdfast.DisasterRecovery.Storage;
 
@@ -25,6 +25,14 @@ internal sealed class ItemSteps(string clusterId, ItemOrder order)
         if (order.Role is not null)
             yield return new($"{order.Role}/unmount", $"Stop role {order.Role} again", UnmountAsync);
     }
+
+    /// <summary>The steps that ask the servers of these roles where their recovery has ended.</summary>
+    public IEnumerable<ScenarioStep> AfterStartOf(IEnumerable<string> roles) =>
+        from job in order.Jobs
+        where job.Point is not null && roles.Contains(job.ServerRole)
+        select new ScenarioStep($"{job.Name}/check", job.Point!.CheckDescription(), (context, stop) =>
+            CheckServerAsync(context, job, stop)
+        );
 
     public Task DeleteJobsAsync(DisasterRecoveryContext context, CancellationToken stop) =>
         DeleteAsync(context, order.Jobs, stop);
@@ -56,56 +64,26 @@ internal sealed class ItemSteps(string clusterId, ItemOrder order)
             await roles.Api.CallAsync(RoleApi.OnlineResource.At(order.Role!, resource), stop);
     }
 
-    // The job's ledger tells a resumed step whether the job has run.
     private async Task RunAsync(DisasterRecoveryContext context, DeclaredJob job, CancellationToken stop)
     {
-        var roles = await ClusterRoles.ConnectAsync(context, clusterId, stop);
-        await Retry.WhileAsync(
-            context,
-            Retry.OutageLimit,
-            error => error.Code == "role.being-deleted",
-            () => roles.ApplyAsync(job.Yaml, dryRun: false, stop),
-            stop
-        );
-        var state = await ReadAsync();
-        if (state.Status == JobStatus.Disabled)
-        {
+        var jobs = new JobRuns(context, await ClusterRoles.ConnectAsync(context, clusterId, stop), role: null);
+        if (await jobs.RunOnceAsync(job, stop) is not { } run)
             context.Warn($"This step is skipped, because job {job.Name} is stopped.");
-            return;
-        }
+        else if (job.Point is { } planned && ReachedPoint.Of(run.Figures) is { } reached)
+            context.Say($"  {planned.Require(reached)}");
+        else if (job.Point is not null)
+            context.Warn($"Job {job.Name} did not report the point that it reached, so that is not checked.");
+    }
 
-        var run = (state.Last?.Status == RunStatus.Completed ? state.Last : state.Present)?.Id
-            ?? (await roles.Api.CallAsync(JobApi.Run.At(job.Name), stop)).Run;
-        for (var shown = state.Reason; state.Last?.Id != run; state = await ReadAsync())
-        {
-            if (state.Status == JobStatus.Disabled)
-                throw new HoldfastException(
-                    ErrorKind.Conflict,
-                    "recover.blocked",
-                    $"Job {job.Name} was stopped before it completed.",
-                    $"Start it with 'holdfast role start {job.Name}' and run this command again. "
-                        + "If the job stays stopped, the next run skips its data."
-                );
-            if (state.Reason != shown)
-                context.Say($"  {job.Name}: {shown = state.Reason}");
-            await Task.Delay(RoleWatch.Interval, context.Time, stop);
-        }
-
-        // The log has the restore's warnings.
-        var log = await roles.Api.CallAsync(LogApi.OfJob.At(job.Name).With("run", run), stop);
-        foreach (var line in log.Lines.Select(line => line.Text).Concat(log.Missing.Select(gap => gap.Reason)))
-            context.Say($"  {line}");
-        if (state.Last.Status != RunStatus.Completed)
-            throw new HoldfastException(
-                ErrorKind.Conflict,
-                "recover.blocked",
-                $"Job {job.Name} did not complete: {state.Last.Reason}",
-                "If a file is in the way, move it away. "
-                    + $"If you have restored this data yourself, skip the step with 'holdfast role stop {job.Name}'."
-            );
-        if (log.Lines.Count == 0)
-            context.Say($"  {state.Last.Reason}");
-
-        async Task<JobInfo> ReadAsync() => (await roles.Api.CallAsync(JobApi.Get.At(job.Name), stop)).Job;
+    // The role may be only the disk of a server that something else starts.
+    private async Task CheckServerAsync(DisasterRecoveryContext context, DeclaredJob restore, CancellationToken stop)
+    {
+        var roles = await ClusterRoles.ConnectAsync(context, clusterId, stop);
+        var jobs = new JobRuns(context, roles, restore.ServerRole);
+        var role = await roles.Api.CallAsync(RoleApi.Get.At(restore.ServerRole!), stop);
+        if (role.Summary.Desired == DesiredState.Online && await jobs.FindPointAsync(restore, stop) is { } reached)
+            await jobs.RunAndDeleteAsync(restore.Point!.CheckJob(restore, reached, mayStayStopped: true), stop);
+        else
+            context.Warn($"The server of {restore.Point!.Directory} is not checked: its role or restore did not run.");
     }
 }

@@ -39,6 +39,8 @@ internal sealed class RebuildSteps(RebuildOrder order)
             yield return new("start-roles", $"Start {string.Join(", ", order.StartNext)}", (context, stop) =>
                 StartAsync(context, order.StartNext, stop)
             );
+        foreach (var step in order.Items.SelectMany(one => new ItemSteps(order.ClusterId, one).AfterStartOf(order.StartNext)))
+            yield return step;
         if (order.Backups.Count > 0)
             yield return new("backups", $"Resume the backup jobs {string.Join(", ", order.Backups)}", ResumeAsync)
             {

@@ -43,6 +43,9 @@ public sealed record DatabaseRestoreRequest
     /// <summary>Gets whether the backed-up role continues with it. That role orders its timelines itself.</summary>
     public bool IsInPlace { get; init; }
 
+    /// <summary>Gets the path that <see cref="Folder"/> will be moved to; null if it stays.</summary>
+    public string? FinalFolder { get; init; }
+
     /// <summary>Gets what measures the progress.</summary>
     public DatabaseRestoreMeter? Meter { get; init; }
 

@@ -32,6 +32,12 @@ public sealed record RestoredDatabase(string Folder, DatabaseSnapshot Base, Reco
     /// <summary>Gets where the replay ended, if the restore itself has replayed the log.</summary>
     public string? ReachedPoint { get; init; }
 
+    /// <summary>Gets what the restored log contains; null in a dry run.</summary>
+    public ReplayEnd? End { get; init; }
+
+    /// <summary>Gets the source's directories and tablespaces that are outside its data directory.</summary>
+    public IReadOnlyList<string> OutsideDirectories { get; init; } = [];
+
     /// <summary>Gets the directories besides <see cref="Folder"/> that recovery may write to.</summary>
     internal IReadOnlyList<string> Tablespaces { get; init; } = [];
 

@@ -32,5 +32,7 @@ internal static class DatabaseCommands
         DatabaseProveCommand.Create(),
         DatabaseListCommand.Create(),
         MemberCommand.Create(),
+        RecoveryStepCommands.Swap(),
+        RecoveryStepCommands.AwaitStart(),
     };
 }

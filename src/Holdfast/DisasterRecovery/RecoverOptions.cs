@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Vaults;
+using Holdfast.Contracts.Jobs;
 using Holdfast.DisasterRecovery;
 using Holdfast.DisasterRecovery.Appliances;
 using Holdfast.DisasterRecovery.Keys;
@@ -51,6 +52,9 @@ internal sealed class RecoverOptions(bool takesKey = true)
 
     public void DefaultToVaultOf(DisasterRecoveryJournal journal) =>
         _access.Fallback = new(journal.VaultName ?? journal.Vault, "the recovery's journal");
+
+    public Task SelectVaultAsync(Invocation run, JobVault vault, CancellationToken cancellationToken) =>
+        _access.SelectAsync(run, vault, cancellationToken);
 
     /// <summary>Opens the vault and runs an action with the context.</summary>
     public async Task UseAsync(

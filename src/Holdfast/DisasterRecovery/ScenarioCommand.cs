@@ -1,17 +1,19 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Contracts.DisasterRecovery;
+using Holdfast.Contracts.Jobs;
 using Holdfast.DisasterRecovery;
 using Holdfast.DisasterRecovery.Keys;
 
 namespace Holdfast.Cli.DisasterRecovery;
 
 /// <summary><c>holdfast recover SCENARIO</c>, generated from the scenario's description.</summary>
-internal sealed class ScenarioCommand(IDisasterScenario scenario)
+/// <param name="yes">The option of another command that runs the scenario.</param>
+internal sealed class ScenarioCommand(IDisasterScenario scenario, Option<bool>? yes = null)
 {
+    private readonly Option<bool> _yes = yes ?? Confirmation.Option();
     private readonly RecoverOptions _shared = new();
     private readonly Option<string?> _journal = RecoverOptions.JournalDirectory();
-    private readonly Option<bool> _yes = Confirmation.Option();
     private readonly Option<bool> _dryRun = new("--dry-run") { Description = "Show the plan and change nothing." };
     private readonly Dictionary<string, Func<Invocation, string?>> _readers = [];
 
@@ -26,7 +28,14 @@ internal sealed class ScenarioCommand(IDisasterScenario scenario)
         return _shared
             .AddTo(verb)
             .Destructive()
-            .Does((run, stop) => _shared.UseAsync(run, context => RunAsync(run, context, stop), stop));
+            .Does((run, stop) => _shared.UseAsync(run, context => RunAsync(run, context, ReadOptions(run), stop), stop));
+    }
+
+    /// <summary>Runs the scenario for another command, with the vault of a job.</summary>
+    public async Task RunAsync(Invocation run, JobVault vault, Dictionary<string, string> options, CancellationToken stop)
+    {
+        await _shared.SelectVaultAsync(run, vault, stop);
+        await _shared.UseAsync(run, context => RunAsync(run, context, options, stop), stop);
     }
 
     private static Func<Invocation, string?> Add(Verb verb, ScenarioOption option)
@@ -62,13 +71,15 @@ internal sealed class ScenarioCommand(IDisasterScenario scenario)
             ? path
             : null;
 
-    private async Task RunAsync(Invocation run, DisasterRecoveryContext context, CancellationToken cancellationToken)
-    {
-        var options = _readers
+    private Dictionary<string, string> ReadOptions(Invocation run) =>
+        _readers
             .Where(reader => reader.Value(run) is not null)
             .ToDictionary(reader => reader.Key, reader => reader.Value(run)!);
+
+    private async Task RunAsync(Invocation run, DisasterRecoveryContext context, Dictionary<string, string> options, CancellationToken cancellationToken)
+    {
         var runner = new DisasterRecoveryRunner(context, RecoverOptions.Journals(run, _journal));
-        if (run.Get(_dryRun))
+        if (run.IsDryRun)
         {
             var plan = await runner.PlanAsync(scenario, options, cancellationToken);
             Show(run, plan);

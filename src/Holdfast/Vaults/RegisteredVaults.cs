@@ -2,6 +2,7 @@ using Holdfast.Cli.CommandLine;
 using Holdfast.Cluster.Naming;
 using Holdfast.Configuration;
 using Holdfast.Contracts;
+using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Vaults;
 using Holdfast.Vault.Backends;
@@ -37,6 +38,31 @@ internal static class RegisteredVaults
         {
             Password = selector.FindPassword(run),
         };
+    }
+
+    /// <summary>Selects a job's vault by its registration, or else with the job's password file.</summary>
+    public static async Task<SelectedVault> OfJobAsync(
+        Invocation run,
+        VaultSelector selector,
+        JobVault vault,
+        CancellationToken cancellationToken
+    )
+    {
+        SelectedVault written = new(vault.Location, "the backup job");
+        Registration? registration = null;
+        try
+        {
+            var vaults = await run.Agent.CallAsync(VaultApi.List, cancellationToken);
+            registration = vaults.FirstOrDefault(one => one.Location == vault.Location);
+        }
+        catch (HoldfastException) when (!SealedPassword.IsReference(vault.PasswordFile))
+        {
+            // A recovery must not depend on the management service.
+        }
+
+        return registration is null
+            ? written with { Password = PasswordSource.OfFile(run, written.Origin, vault.PasswordFile) }
+            : await SelectAsync(run, selector, written, registration, cancellationToken);
     }
 
     /// <summary>Warns if a word that is used as a directory is also the name of another vault.</summary>

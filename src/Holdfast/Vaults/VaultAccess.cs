@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Protection.Reporting;
 using Holdfast.Vault.Backends;
@@ -80,6 +81,10 @@ internal sealed class VaultAccess
         _selected = (run, vault);
         return vault;
     }
+
+    /// <summary>Selects the vault of a job, whatever the environment names.</summary>
+    public async Task SelectAsync(Invocation run, JobVault vault, CancellationToken cancellationToken) =>
+        _selected = (run, await RegisteredVaults.OfJobAsync(run, Selector, vault, cancellationToken));
 
     /// <summary>The vault as it is written, which may be a registered name.</summary>
     /// <exception cref="UsageException"><c>usage.vault-missing</c>.</exception>

@@ -31,8 +31,8 @@ public sealed record RestoreJob(
     /// <summary>Gets the keys that change the replay of a binary log.</summary>
     public static IReadOnlyList<string> ReplayKeys { get; } = ["skip-gtids", "skip-tables", "server-options"];
 
-    /// <summary>Gets the keys for files that need the record format of forks.</summary>
-    public static IReadOnlyList<string> RecoveryKeys { get; } = ["delete", "ownership-by-name"];
+    /// <summary>Gets the keys that need the record format of forks.</summary>
+    public static IReadOnlyList<string> RecoveryKeys { get; } = ["delete", "ownership-by-name", "final-path"];
 
     public static JobKind<RestoreJob> Kind { get; } =
         new(
@@ -76,6 +76,7 @@ public sealed record RestoreJob(
                     "replace-source",
                     "The restored server replaces the source and continues its backups: on or off (the default, an isolated copy)."
                 ),
+                Text("final-path", "With replace-source: the data directory whose place the target will take."),
                 Text("dump", "Write this database of the server as SQL, instead of restoring a data directory."),
                 Phrases("tables", "The tables to dump. The default is all."),
                 SharedKeys.Programs,
@@ -88,6 +89,9 @@ public sealed record RestoreJob(
 
     /// <summary>Gets the directory of the PostgreSQL binaries; null for the distribution's.</summary>
     public string? Programs { get; init; }
+
+    /// <summary>Gets the data directory whose place the target will take; null if the target stays.</summary>
+    public string? FinalPath { get; init; }
 
     /// <summary>Gets whether selected files that are not in the snapshot are deleted.</summary>
     public bool Delete { get; init; }
@@ -132,6 +136,7 @@ public sealed record RestoreJob(
                 .Add("base", database.Base)
                 .Add("until-snapshot", database.UntilSnapshot)
                 .Add("replace-source", database.ReplaceSource)
+                .Add("final-path", FinalPath)
                 .Add("dump", database.Only)
                 .Add("tables", database.Tables)
                 .Add("programs", Programs);
@@ -152,10 +157,13 @@ public sealed record RestoreJob(
             reader.RefuseAny("needs inside: on.", [.. ImageKeys.Names]);
         if (reader.Switch("delete") && !reader.Switch("overwrite"))
             reader.Refuse("delete", "needs overwrite: on.");
+        if (!reader.Switch("replace-source"))
+            reader.RefuseAny("needs replace-source: on.", "final-path");
         if (reader.Has("database"))
             return new(vault, target, null, [], Overwrite: false, ReadDatabase(reader))
             {
                 Programs = reader.Path("programs"),
+                FinalPath = reader.Path("final-path"),
             };
 
         reader.RefuseAny(
@@ -197,7 +205,7 @@ public sealed record RestoreJob(
     {
         reader.RefuseAny(
             "cannot be combined with database.",
-            ["snapshot", "include", "overwrite", "inside", .. RecoveryKeys]
+            ["snapshot", "include", "overwrite", "inside", "delete", "ownership-by-name"]
         );
         if (
             RecoveryTargets.Where(key => reader.Text(key) is not (null or "off")).ToList()

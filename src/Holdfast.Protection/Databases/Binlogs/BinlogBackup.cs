@@ -1,7 +1,4 @@
-using Holdfast.Linux.Databases;
-using Holdfast.Linux.Files;
 using Holdfast.Protection.Backups;
-using Holdfast.Protection.Scanning;
 using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Locks;
 using Holdfast.Vault.Repository;
@@ -146,21 +143,10 @@ internal sealed class BinlogBackup(
         }
         catch (HoldfastException error) when (error.Code is "database.unreachable" or "database.wrong-server")
         {
-            if (recorded is null || !HasKnownFile(data, recorded) || IsRunning(data))
+            if (recorded is null || !HasKnownFile(data, recorded) || RunningServer.Uses(data))
                 throw;
             return null;
         }
-    }
-
-    // A job that does not run as root sees no other process, but it sees the server's locks.
-    private static bool IsRunning(string data) =>
-        DatabaseProcesses.At(data, HostProc.Path) is not null
-        || DataDirectories.LockedFiles.Select(name => Path.Combine(data, name)).Where(File.Exists).Any(IsLocked);
-
-    private static bool IsLocked(string path)
-    {
-        using var file = Descriptor.OpenToRead(LinuxPath.Of(path), directory: false);
-        return RecordLock.IsHeld(file.Number);
     }
 
     // Without a server to ask, only a file that the chain knows shows that the directory is this database's.

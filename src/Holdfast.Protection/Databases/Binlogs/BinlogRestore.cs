@@ -43,7 +43,7 @@ internal sealed class BinlogRestore(BinlogEngine engine, DatabaseRestoreRequest 
         // The files move into place last, so that no server starts on a restore that ended before its target.
         var work = Path.Combine(target, DataDirectories.Unfinished);
         StoredFiles.MakeFolderWithin(work, owner);
-        string reached;
+        StagedTransaction? last;
         try
         {
             using var scratch = await ContainerOrigin.ScratchIfUnreachableAsync(plan.Base, work, owner, token);
@@ -53,7 +53,7 @@ internal sealed class BinlogRestore(BinlogEngine engine, DatabaseRestoreRequest 
             await UnpackAsync(plan.Base.Facts, entry, data, owner, token);
             await _log.WriteAsync(plan, (request.Target as RecoveryTarget.Moment)?.Time, selection, reachable, token);
             selection.RequireSkipsAfter(start: null);
-            reached = await RecoverAsync(restored with { Folder = data }, selection, token);
+            last = await RecoverAsync(restored with { Folder = data }, selection, token);
             if (scratch is not null)
                 await DatabaseProgram.RunAsync(FileOwner.Self, "mv", [data, work], "database.write-failed", token);
         }
@@ -72,11 +72,21 @@ internal sealed class BinlogRestore(BinlogEngine engine, DatabaseRestoreRequest 
             selection.Runs.Count == 0
                 ? []
                 : ["It lacks any change that was made after the base backup with sql_log_bin=0 or without log_bin."];
+        var reached = DescribeEnd(last);
         return restored with
         {
             ReachedPoint = reached,
+            End = plan.EndAt(last),
             Notes = [$"It was recovered up to {reached}.", .. unlogged, .. restored.Notes],
         };
+    }
+
+    private static string DescribeEnd(StagedTransaction? last)
+    {
+        if (last is null)
+            return "the end of the backup";
+        var gtid = last.Logged.Gtid is null ? "" : $"GTID {last.Id}, ";
+        return $"{last.End} ({gtid}committed at {BinlogRestorePlan.Format(last.Logged.Time)})";
     }
 
     private static FileOwner OwnerOf(DatabaseSnapshot backup) =>
@@ -177,6 +187,7 @@ internal sealed class BinlogRestore(BinlogEngine engine, DatabaseRestoreRequest 
         return new(_folder, plan.Base, request.Target, logs, new Dictionary<string, string>(), bytes)
         {
             Warnings = _warnings,
+            OutsideDirectories = [.. SourceSettings.DirectoriesOf(plan.Base.Facts)],
             StartCommand = ShellCommand.As(owner, start),
             ConnectCommand = ShellCommand.Format(engine.PathOf(engine.Programs.Client), "--no-defaults", socket),
             Notes =
@@ -211,18 +222,19 @@ internal sealed class BinlogRestore(BinlogEngine engine, DatabaseRestoreRequest 
         ServerIdentity.Record(data, facts, owner);
     }
 
-    /// <returns>A description of the point that was reached.</returns>
-    private async Task<string> RecoverAsync(
+    /// <returns>The last transaction that the server applied, or null.</returns>
+    private async Task<StagedTransaction?> RecoverAsync(
         RestoredDatabase restored,
         ReplaySelection selection,
         CancellationToken token
     )
     {
-        var (reached, isCopy, hasLog) = ("the end of the backup", !request.ReplaceSource, selection.Runs.Count > 0);
+        var (isCopy, hasLog) = (!request.ReplaceSource, selection.Runs.Count > 0);
         var statements = engine.FinalStatements(isCopy);
         if (!hasLog && statements is null)
-            return reached;
+            return null;
 
+        StagedTransaction? last = null;
         var directory = Path.GetDirectoryName(restored.Folder)!;
         var options = BinlogReplay.ServerOptions(engine, directory, selection);
         await using var server = await RestoredServer.StartAsync(
@@ -241,15 +253,11 @@ internal sealed class BinlogRestore(BinlogEngine engine, DatabaseRestoreRequest 
                 selection,
                 ExactPosition(restored.Base, reported)
             );
-            if (await replay.RunAsync(isCopy, _warnings, token) is { } last)
-            {
-                var gtid = last.Logged.Gtid is null ? "" : $"GTID {last.Id}, ";
-                reached = $"{last.End} ({gtid}committed at {BinlogRestorePlan.Format(last.Logged.Time)})";
-            }
+            last = await replay.RunAsync(isCopy, _warnings, token);
         }
 
         await server.StopAsync(statements, token);
-        return reached;
+        return last;
     }
 
     private static BinlogPosition ExactPosition(DatabaseSnapshot backup, string[]? reported)

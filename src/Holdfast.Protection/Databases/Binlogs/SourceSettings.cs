@@ -198,9 +198,12 @@ internal static partial class SourceSettings
             : null;
     }
 
+    /// <summary>The settings that put files outside the data directory, as <c>NAME=PATH</c>.</summary>
+    public static IEnumerable<string> DirectoriesOf(DatabaseFacts backup) => backup.AllDetails(DirectoryFact);
+
     /// <summary>A replacement that starts with the source's options would find the source's files there.</summary>
     public static IEnumerable<string> DescribeDirectories(DatabaseFacts backup) =>
-        from setting in backup.AllDetails(DirectoryFact)
+        from setting in DirectoriesOf(backup)
         select $"The source has {setting}, but those files are restored into the data directory. "
             + "Remove that setting before you start the server, or replace the files there with the restored ones.";
 

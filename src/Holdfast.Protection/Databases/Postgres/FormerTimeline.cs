@@ -21,8 +21,13 @@ internal static class FormerTimeline
 
         // After a failover, the next timeline has all of the WAL, while the former may lack its last segment.
         return target is RecoveryTarget.Moment
-            ? path.First(number => number == present || (number >= then && known.History.LeftEarly.Contains(number)))
+            ? path.First(number => number == present || (number >= then && IsLeftEarly(number)))
             : then;
+
+        // A restore may have replayed all the WAL that it was given, while the vault has more.
+        bool IsLeftEarly(uint number) =>
+            known.History.LeftEarly.Contains(number)
+            || chain.Reservations.Any(reservation => reservation.Timeline == path[path.IndexOf(number) + 1]);
     }
 
     private static DateTimeOffset? BeginningOf(PostgresChain chain, uint timeline) =>

@@ -47,6 +47,7 @@ internal sealed class PostgresRestore(PostgresOptions options, DatabaseRestoreRe
                 Timeline = plan.Timeline.Timeline,
                 Warnings = _warnings,
                 ReusedTimelines = reused,
+                OutsideDirectories = [.. layout.SourceTablespaces],
             },
             programs, layout.Owner, configuration, request.ReplaceSource);
         restored = ContainerOrigin.Explain(restored, layout.Owner);
@@ -71,7 +72,13 @@ internal sealed class PostgresRestore(PostgresOptions options, DatabaseRestoreRe
 
         if (request.Deferred is null) await layout.CommitAsync(cancellationToken);
         else await layout.WriteControlFileAsync(Output, cancellationToken);
-        restored = restored with { Tablespaces = [.. layout.Tablespaces] };
+        var logUntil = plan.Log.Select(file => file.WrittenAt).Append(plan.Base.StopTime).Max();
+        var promotion = new Promotion(next, scan.LastCommit?.Position ?? plan.Base.Start, scan.FirstLateCommit);
+        restored = restored with
+        {
+            Tablespaces = [.. layout.Tablespaces],
+            End = new(scan.LastCommit?.Time, logUntil, promotion),
+        };
         return restored with { Settings = settings, Limits = limits, LastRecord = plan.Target is RecoveryTarget.End ? scan.LastRecord : null };
     }
 
@@ -149,7 +156,9 @@ internal sealed class PostgresRestore(PostgresOptions options, DatabaseRestoreRe
     {
         try
         {
-            return await TimelineReservation.ReserveAsync(request.Vault, chain, plan, next, _folder, options.Time, cancellationToken);
+            var folder = RealPath.Of(request.FinalFolder ?? _folder);
+            return await TimelineReservation.ReserveAsync(
+                request.Vault, chain, plan, next, folder, options.Time, cancellationToken);
         }
         catch (HoldfastException error)
         {

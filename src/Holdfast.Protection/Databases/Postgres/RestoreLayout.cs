@@ -29,6 +29,9 @@ internal sealed class RestoreLayout(
 
     public IEnumerable<string> Targets => _trees.Select(tree => tree.Target);
 
+    /// <summary>Gets where the source has its tablespaces.</summary>
+    public List<string> SourceTablespaces { get; } = [];
+
     /// <summary>Gets the directories of the backup's tablespaces, and of those that recovery creates.</summary>
     public IEnumerable<string> Tablespaces => Targets.Where(target => target != folder).Concat(_created);
 
@@ -49,6 +52,7 @@ internal sealed class RestoreLayout(
             var target = RealPath.Of(MappingOf(id) ?? MappingOf(location) ?? Path.Combine(folder + ".tablespaces", id));
             _mapped.UnionWith([id, location]);
             _map.Add((id, target));
+            SourceTablespaces.Add(location);
             await AddTreeAsync($"/tablespace-{id}", target, cancellationToken);
         }
 

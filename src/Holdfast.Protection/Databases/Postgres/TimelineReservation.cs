@@ -1,5 +1,6 @@
 using System.Globalization;
 using Holdfast.Protection.Backups;
+using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Locks;
 using Holdfast.Vault.Repository;
 using Holdfast.Vault.Trees;
@@ -34,6 +35,36 @@ public sealed record TimelineReservation(uint Timeline, DateTimeOffset Time, IRe
             )
             : null;
 
+    /// <summary>
+    /// Repeats a reservation once the source has stopped, which abandons the WAL that it wrote during the restore.
+    /// </summary>
+    /// <exception cref="HoldfastException"><c>database.not-found</c>, or an error of the vault.</exception>
+    public static async Task RenewAsync(
+        VaultRepository vault,
+        string name,
+        string? id,
+        uint timeline,
+        TimeProvider time,
+        CancellationToken cancellationToken
+    )
+    {
+        await using var held = await VaultLock.ShareAsync(vault, time, cancellationToken);
+        var all = await DatabaseCatalog.ListAsync(vault, cancellationToken);
+        var chain = DatabaseCatalog.ChainOf(all, name, id);
+        var earlier = chain.LastOrDefault(entry => Of(entry)?.Timeline == timeline);
+        if (earlier is null || !PostgresLog.TrySegmentBytes(earlier.Facts, out var bytes))
+            throw new HoldfastException(
+                ErrorKind.NotFound,
+                "database.not-found",
+                $"The vault has no reservation of timeline {timeline} for '{name}'."
+            );
+
+        var ends = chain.SelectMany(WalRange.In).Select(range => new WalSegment(range.Timeline, range.Last));
+        var folder = earlier.Facts.Detail(ArchiveHealth.DataFolderFact)!;
+        var facts = FactsOf(earlier.Facts, bytes, timeline, folder, ends);
+        await WriteAsync(vault, held, facts, earlier.Snapshot.Tree, all, time.GetLocalNow(), cancellationToken);
+    }
+
     /// <summary>The lowest timeline number above all that the snapshots hold or reserve.</summary>
     internal static uint NextTimeline(IEnumerable<DatabaseSnapshot> chain) =>
         1
@@ -64,29 +95,13 @@ public sealed record TimelineReservation(uint Timeline, DateTimeOffset Time, IRe
         var wal = TreeEditor.Folder(plan.Log[0].Node, "wal", empty.Id, now);
         var root = await new Tree([wal]).SaveAsync(vault, cancellationToken);
         await vault.FlushAsync(cancellationToken);
-        var known = chain
-            .Segments.Keys.GroupBy(segment => segment.Timeline)
-            .Select(timeline => KeyValuePair.Create(KnownFact, timeline.MaxBy(segment => segment.Number).Name(bytes)))
-            .ToList();
 
         var all = await DatabaseCatalog.ListAsync(vault, cancellationToken);
         while (true)
         {
             var timeline = Math.Max(least, NextTimeline(Current()));
-            var facts = source with
-            {
-                Type = DatabaseBackupType.Log,
-                Details =
-                [
-                    .. new PostgresLog { SegmentBytes = bytes, Segments = [] }.Format(),
-                    new(TimelineFact, timeline.ToString(CultureInfo.InvariantCulture)),
-                    new(ArchiveHealth.DataFolderFact, dataFolder),
-                    .. known,
-                ],
-            };
-            facts = await ChainSequence.AssignAsync(vault, facts, all, cancellationToken);
-            var snapshot = DatabaseSnapshots.Make(facts, new(root.Id, new(), true), ["/wal"], null, now, now);
-            await new SnapshotRecorder().WriteAsync(vault, held, snapshot, cancellationToken);
+            var facts = FactsOf(source, bytes, timeline, dataFolder, chain.Segments.Keys);
+            await WriteAsync(vault, held, facts, root.Id, all, now, cancellationToken);
 
             // Of two restores that race for a number, at least one sees the other's record and moves on.
             all = await DatabaseCatalog.ListAsync(vault, cancellationToken);
@@ -95,5 +110,41 @@ public sealed record TimelineReservation(uint Timeline, DateTimeOffset Time, IRe
         }
 
         IReadOnlyList<DatabaseSnapshot> Current() => DatabaseCatalog.ChainOf(all, source.Name, source.Id);
+    }
+
+    private static DatabaseFacts FactsOf(
+        DatabaseFacts source,
+        long segmentBytes,
+        uint timeline,
+        string dataFolder,
+        IEnumerable<WalSegment> known
+    ) =>
+        source with
+        {
+            Type = DatabaseBackupType.Log,
+            Details =
+            [
+                .. new PostgresLog { SegmentBytes = segmentBytes, Segments = [] }.Format(),
+                new(TimelineFact, timeline.ToString(CultureInfo.InvariantCulture)),
+                new(ArchiveHealth.DataFolderFact, dataFolder),
+                .. from segment in known
+                group segment by segment.Timeline into same
+                select KeyValuePair.Create(KnownFact, same.MaxBy(one => one.Number).Name(segmentBytes)),
+            ],
+        };
+
+    private static async Task WriteAsync(
+        VaultRepository vault,
+        VaultLock held,
+        DatabaseFacts facts,
+        BlobId tree,
+        IReadOnlyList<DatabaseSnapshot> all,
+        DateTimeOffset now,
+        CancellationToken cancellationToken
+    )
+    {
+        facts = await ChainSequence.AssignAsync(vault, facts, all, cancellationToken);
+        var snapshot = DatabaseSnapshots.Make(facts, new(tree, new(), true), ["/wal"], null, now, now);
+        await new SnapshotRecorder().WriteAsync(vault, held, snapshot, cancellationToken);
     }
 }

@@ -43,6 +43,12 @@ internal sealed class WalScan(PostgresBase backup, RecoveryTarget target)
     /// <summary>Gets the start of the last record before the target.</summary>
     public Lsn? LastRecord { get; private set; }
 
+    /// <summary>Gets the last commit or abort before the target.</summary>
+    public (Lsn Position, DateTimeOffset Time)? LastCommit { get; private set; }
+
+    /// <summary>Gets the first commit or abort after a target time.</summary>
+    public Lsn? FirstLateCommit { get; private set; }
+
     /// <summary>Gets the first record that the next one does not link to. PostgreSQL takes it for the end.</summary>
     public Lsn? BrokenAfter { get; private set; }
 
@@ -80,7 +86,9 @@ internal sealed class WalScan(PostgresBase backup, RecoveryTarget target)
                 _ => false,
             };
             if (!ReachedTarget)
-                IrreversibleChange = null;
+                (IrreversibleChange, LastCommit) = (null, (position, ended));
+            else if (target is RecoveryTarget.Moment)
+                FirstLateCommit = position;
         }
 
         // Recovery cannot stop before the base backup is consistent.

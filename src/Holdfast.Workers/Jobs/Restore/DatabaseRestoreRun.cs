@@ -1,3 +1,4 @@
+using Holdfast.Contracts.Databases;
 using Holdfast.Contracts.Formatting;
 using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Jobs;
@@ -22,6 +23,8 @@ internal sealed class DatabaseRestoreRun(
 
     public async Task<WorkerMessage.Result> RunAsync(CancellationToken stop)
     {
+        if (job.FinalPath is { } final)
+            DataDirectorySwap.RequireMovable(final);
         var target = DatabaseRestorePoint.TargetOf(database);
         var (chain, _) = await DatabaseRestorePoint.ChainAsync(vault, database, report.Warn, stop);
         var engine = DatabaseEngines.Of(chain[0].Facts, job.Programs, time);
@@ -45,6 +48,7 @@ internal sealed class DatabaseRestoreRun(
                             Target = target,
                             Base = database.Base,
                             ReplaceSource = database.ReplaceSource,
+                            FinalFolder = job.FinalPath,
                             Meter = _meter,
                         },
                         stop
@@ -59,9 +63,10 @@ internal sealed class DatabaseRestoreRun(
 
     private WorkerMessage.Result Restored(RestoredDatabase restored)
     {
-        foreach (var note in restored.Notes)
+        // The recovery that moves the directory also starts the server.
+        foreach (var note in job.FinalPath is null ? restored.Notes : [])
             talk.Log(note);
-        if (restored.StartCommand is not null)
+        if (restored.StartCommand is not null && job.FinalPath is null)
             talk.Log($"Start the server: {restored.StartCommand}");
         if (restored.ConnectCommand is { } connect)
             talk.Log($"Connect to it: {connect}");
@@ -69,10 +74,18 @@ internal sealed class DatabaseRestoreRun(
         return report.Completed(
             $"Restored '{database.Name}' to {restored.Folder} as {role}, from base {restored.Base.Snapshot.ShortId}. "
                 + $"The job's log has the {(restored.StartCommand is null ? "next steps" : "start command")}.",
-            ("bytes", restored.Bytes),
-            ("logs", restored.Logs.Count)
+            [("bytes", restored.Bytes), ("logs", restored.Logs.Count), .. PointOf(restored).ToFigures()]
         );
     }
+
+    private static ReachedPoint PointOf(RestoredDatabase restored) =>
+        new(restored.Base.Snapshot.Id, restored.End!.LastCommit, restored.End.LogUntil)
+        {
+            Timeline = restored.Timeline,
+            NewTimeline = restored.End.Promotion?.Timeline,
+            ForksAfter = restored.End.Promotion?.After,
+            ForksBy = restored.End.Promotion?.By,
+        };
 
     private WorkerMessage.Result Dumped(RestoredDatabase restored)
     {

@@ -1,3 +1,4 @@
+using System.CommandLine;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Output;
 using Holdfast.Cluster.Replication;
@@ -11,12 +12,23 @@ internal static class RewindDatabaseCommand
 {
     public static Verb Create()
     {
-        var (name, yes, point) = (SettingsOptions.Name(), Confirmation.Option(), new TargetOptions());
-        var job = Arguments.Text("--job", "The WAL job whose vault to use. The default is the first by name.", "JOB");
-        const string Help = "Return a replicated database to an earlier point, from its backups.";
+        var name = new Argument<string>("NAME") { Description = "The role, or its database's name in the vault." };
+        var (yes, point) = (Confirmation.Option(), new TargetOptions());
+        var job = Arguments.Text("--job", "The log job whose vault to use. The default is the first by name.", "JOB");
+        const string Help = "Return the database of a role to an earlier point, from its backups.";
         const string Example = "holdfast database rewind orders --target-time '2026-11-21 13:05:00'";
         var verb = point.AddPointTo(new Verb("rewind", Help, Example) { name, job, yes });
-        return verb.Destructive(async (run, stop) => [await PreviewAsync(run, stop)]).Does(RewindAsync);
+        return verb.Destructive().Does(RunAsync);
+
+        async Task RunAsync(Invocation run, CancellationToken stop)
+        {
+            if (await StandaloneRewind.FindAsync(run, run.Get(name), stop) is { } standalone)
+                await StandaloneRewind.RunAsync(run, standalone, point.ReadRewind(run, run.Get(job)), yes, stop);
+            else if (run.IsDryRun)
+                DryRun.Show(run, await PreviewAsync(run, stop));
+            else
+                await RewindAsync(run, stop);
+        }
 
         async Task<string> PreviewAsync(Invocation run, CancellationToken stop)
         {

@@ -1,0 +1,59 @@
+using System.CommandLine;
+using System.Globalization;
+using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.DisasterRecovery;
+using Holdfast.Contracts;
+using Holdfast.Contracts.Databases;
+using Holdfast.Contracts.Nodes;
+using Holdfast.DisasterRecovery;
+using Holdfast.DisasterRecovery.Rewinds;
+
+namespace Holdfast.Cli.Databases;
+
+/// <summary><c>holdfast database rewind</c> for a database that is not replicated. It runs a recovery scenario.</summary>
+internal static class StandaloneRewind
+{
+    /// <returns>Null for a replicated role, and for a name that is neither a role nor in a job.</returns>
+    public static async Task<RoleDatabase?> FindAsync(Invocation run, string name, CancellationToken stop)
+    {
+        var role = (await run.Agent.CallAsync(RoleApi.List, stop)).FirstOrDefault(one => one.Name == name);
+        if (role?.Resources.Any(resource => resource.Type == "postgresql") == true)
+            return null;
+        return RoleDatabase.Find(await RoleDatabase.ListJobsAsync(run.Agent, stop), name)
+            ?? (role is null ? null : throw RoleDatabase.NotFound(name));
+    }
+
+    public static Task RunAsync(
+        Invocation run,
+        RoleDatabase database,
+        DatabaseRewindRequest request,
+        Option<bool> yes,
+        CancellationToken stop
+    )
+    {
+        if (request is not { TargetTime: { } time, TargetLsn: null, TargetXid: null })
+            throw new HoldfastException(
+                ErrorKind.Invalid,
+                "database.target-unsupported",
+                $"Database {database.Name} is not replicated, so it can be rewound only to a time.",
+                "Use --target-time, or 'holdfast database restore' for another target."
+            );
+
+        var log = database.Logs.FirstOrDefault(job => request.Job is null || job.Name == request.Job)
+            ?? throw new HoldfastException(
+                ErrorKind.Conflict,
+                "database.no-wal-job",
+                $"No {$"job {request.Job}".TrimEnd()} backs up the log of database {database.Name}.",
+                "Without its log, restore a base backup with 'holdfast database restore'."
+            );
+        Dictionary<string, string> options = new()
+        {
+            [DatabaseScenario.Name] = database.Name,
+            [AsOfOption.Name] = time.UtcDateTime.ToString("O", CultureInfo.InvariantCulture),
+        };
+        if (request.Timeline is { } timeline)
+            options[DatabaseScenario.Timeline] = timeline.ToString(CultureInfo.InvariantCulture);
+        var command = new ScenarioCommand(DisasterScenarios.Require(DatabaseScenario.Name), yes);
+        return command.RunAsync(run, log.Options.Vault, options, stop);
+    }
+}
