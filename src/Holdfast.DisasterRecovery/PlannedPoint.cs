@@ -28,6 +28,8 @@ internal sealed record PlannedPoint(string Directory, string Base, DateTimeOffse
             : "No commit follows the base backup.";
     }
 
+    public static string CheckNameOf(DeclaredJob restore) => $"{restore.Name}-check";
+
     public string CheckDescription() => $"Wait for the server of {Directory}, and compare its point with the plan";
 
     /// <summary>The job that waits for the server. PostgreSQL replays its WAL only then, so it is checked again.</summary>
@@ -40,7 +42,7 @@ internal sealed record PlannedPoint(string Directory, string Base, DateTimeOffse
             command.Add($"--by={by.Value}");
         if (mayStayStopped)
             command.Add("--may-stay-stopped");
-        return ItemOrder.Declare($"{restore.Name}-check", new(CheckDescription(), new CommandJob(command)), restore.ServerRole);
+        return ItemOrder.Declare(CheckNameOf(restore), new(CheckDescription(), new CommandJob(command)), restore.ServerRole);
     }
 
     private string? FindDifference(ReachedPoint reached)

@@ -156,7 +156,9 @@ internal sealed class JobOperations(LocalNode local, ClusterOperations operation
             job.Name.Value, job.Kind, resource.Text("schedule") ?? "on-demand", state, reason, owner?.Value, next,
             last is null ? null : RunReport.Describe(last), ledger.Open is { } open ? RunReport.Describe(open) : null, ledger.Open is null ? last?.Ended + job.RemoveAfter : null, status,
             last is null ? null : JobKinds.OptionsOf(job.Name.Value, resource)?.OverwrittenPath());
-        return PolicyJobNames.Annotate(info with { Zone = resource.Text("zone") }, resource, view);
+        var colocated = view.Roles[job.Name].Value.Affinity.Where(other => other.Required).Select(other => other.Role);
+        info = info with { Zone = resource.Text("zone"), With = colocated.Select(role => role.Value).FirstOrDefault() };
+        return PolicyJobNames.Annotate(info, resource, view);
     }
 
     private static string? WhyHeld(ClusterView view, RoleName job) =>

@@ -24,6 +24,10 @@ public sealed record JobInfo(string Name, string Kind, string Schedule, JobState
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Zone { get; init; }
 
+    /// <summary>Gets the role that it must run with; null if there is none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? With { get; init; }
+
     /// <summary>Gets the policy that created it; null if a user declared it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Policy { get; init; }

@@ -45,7 +45,11 @@ internal sealed class ItemSteps(string clusterId, ItemOrder order)
     {
         var roles = await ClusterRoles.ConnectAsync(context, clusterId, stop);
         foreach (var job in jobs)
+        {
             await roles.CallIfPresentAsync(RoleApi.Delete.At(job.Name), stop);
+            if (job.Point is not null)
+                await roles.CallIfPresentAsync(RoleApi.Delete.At(PlannedPoint.CheckNameOf(job)), stop);
+        }
     }
 
     private async Task MountAsync(DisasterRecoveryContext context, CancellationToken stop)

@@ -83,6 +83,8 @@ internal sealed class RewindSteps(RecoveryPlan plan)
         {
             await UndoForkAsync(context, role, stop);
             state += $" The restored directory is kept as {_order.Restored}. Delete it when you no longer need it.";
+            if (Point.Timeline is not null)
+                state += " If its server began a timeline, later restores ask which one to follow.";
         }
         else
         {

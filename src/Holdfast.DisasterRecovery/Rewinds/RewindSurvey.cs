@@ -14,6 +14,8 @@ namespace Holdfast.DisasterRecovery.Rewinds;
 /// <summary>Reads the facts of a rewind from the cluster and the vault. It changes nothing.</summary>
 internal sealed class RewindSurvey(DisasterRecoveryContext context, CancellationToken stop)
 {
+    private const string TooLate = "database.target-too-late";
+
     public async Task<RewindFacts> RunAsync(string name, DateTimeOffset target, uint? timeline)
     {
         var layout = await context.FindLocalLayoutAsync(stop)
@@ -97,16 +99,15 @@ internal sealed class RewindSurvey(DisasterRecoveryContext context, Cancellation
         {
             return facts with { Restore = await PlanAsync(new RecoveryTarget.Moment(time)) };
         }
-        catch (HoldfastException error) when (error.Code == "database.target-too-late" || HasNoLogYet(error))
+        catch (HoldfastException error) when (error.Code is TooLate or "database.target-unsupported")
         {
-            return facts with { Restore = await PlanAsync(RecoveryTarget.Latest), Shortfall = error.Message };
+            var shortfall = error.Code == TooLate ? error.Message : $"The vault has no log of database {name} yet.";
+            return facts with { Restore = await PlanAsync(RecoveryTarget.Latest), Shortfall = shortfall };
         }
         catch (HoldfastException error) when (error.Code == "database.log-gap")
         {
             return facts with { Refusal = $"{error.Message} {RewindPlanner.ChoicesAround(facts)}" };
         }
-
-        bool HasNoLogYet(HoldfastException error) => error.Code == "database.target-unsupported";
 
         Task<RestoredDatabase> PlanAsync(RecoveryTarget end) =>
             engine.RestoreAsync(request with { Target = end with { Timeline = timeline, InServiceAt = timeline is null ? time : null } }, stop);

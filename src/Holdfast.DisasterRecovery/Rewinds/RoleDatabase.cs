@@ -29,9 +29,8 @@ internal sealed record RoleDatabase(
         foreach (var job in (await cluster.CallAsync(JobApi.List, stop)).Where(one => one.Kind == DatabaseJob.Kind.Name))
         {
             var spec = ClusterRoles.Parse((await cluster.CallAsync(RoleApi.Get.At(job.Name), stop)).Declaration);
-            var role = spec.Affinity.Where(other => other.Required).Select(other => other.Role.Value).FirstOrDefault();
             if (StartRules.OptionsOf(spec) is DatabaseJob { Role: null } options)
-                jobs.Add(new(job.Name, options, role, job.Status));
+                jobs.Add(new(job.Name, options, job.With, job.Status));
         }
 
         return jobs;

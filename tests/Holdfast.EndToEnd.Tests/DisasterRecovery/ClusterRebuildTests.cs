@@ -55,7 +55,9 @@ public sealed class ClusterRebuildTests(LostSite site) : IClassFixture<LostSite>
             Assert.Contains("Backups stay paused", refusal);
             Assert.Equal("mine", await RunAsync(host, "cat /srv/local/note; ! pgrep 'postgres|qemu'"));
 
-            Assert.Contains("(done)", await RunAsync(host, $"rm /srv/local/note; {recover}"));
+            var resumed = await RunAsync(host, $"rm /srv/local/note; {recover} 2>&1");
+            Assert.Contains("(done)", resumed);
+            Assert.Contains("The server started timeline 2 at", resumed);
 
             await AssertFilesAsync(host);
             await RunAsync(host, $"pgrep qemu; until {Sql} 'select pg_is_in_recovery()' | grep -x f; do sleep 1; done");

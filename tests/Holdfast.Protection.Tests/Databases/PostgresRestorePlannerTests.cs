@@ -142,6 +142,20 @@ public sealed class PostgresRestorePlannerTests
         Assert.Equal(expected, FormerTimeline.Find(chain, target, target.Time));
     }
 
+    [Fact]
+    public void A_time_stays_on_a_timeline_that_went_on_after_a_restore_had_replayed_all_of_its_WAL()
+    {
+        var history = TimelineHistory.Parse(2, "1\t0/400005\tno recovery target specified");
+        var chain = Chain([2], [(1, 2, 9), (2, 4, 15)]) with
+        {
+            Histories = new uint[] { 2 }.ToDictionary(number => number, _ => (history, File("00000002.history", 10))),
+            Reservations = [new(2, At(10), [new(1, 9)])],
+        };
+        var target = new RecoveryTarget.Moment(At(7)) { Timeline = 2 };
+
+        Assert.Equal(1u, FormerTimeline.Find(chain, target, target.Time));
+    }
+
     private static void Refused(string code, PostgresChain chain, RecoveryTarget target) => Assert.Equal(code, Assert.Throws<HoldfastException>(() => Plan(chain, target)).Code);
 
     private static PostgresRestorePlan Plan(PostgresChain chain, RecoveryTarget target) => PostgresRestorePlanner.Plan(chain, target, null);

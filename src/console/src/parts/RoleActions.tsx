@@ -5,6 +5,7 @@ import { path } from '../api/client';
 import { useCan } from '../api/features';
 import { useGet } from '../api/hooks';
 import { Act } from './Act';
+import { RewindButton } from './disaster/RewindButton';
 import { MaintenanceDialog } from './MaintenanceDialog';
 import { MoveDialog } from './MoveDialog';
 import { Outlooks } from './Outlooks';
@@ -27,6 +28,7 @@ export function RoleActions({ role }: { role: RoleSummary }) {
         <Act needs="POST /roles/{role}/stop" params={{ role: role.name }} touches={touches}
           confirm={{ title: `Stop ${role.name}?`, verb: 'Stop', danger: true, children: <Text size="sm">All resources of the role stay offline until you start it again.</Text> }}>Stop</Act>
       )}
+      {!role.health && <RewindButton role={role.name} />}
       {single && <FailbackActions role={role} />}
       {role.maintenance
         ? <Act needs="DELETE /roles/{role}/maintenance" params={{ role: role.name }} touches={touches}>End maintenance</Act>

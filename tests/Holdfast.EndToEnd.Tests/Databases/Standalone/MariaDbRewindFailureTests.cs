@@ -20,6 +20,9 @@ public sealed class MariaDbRewindFailureTests(MariaDbLab lab) : IClassFixture<Ma
         Assert.Contains("The restore needs", await lab.RefusalAsync($"{rewind} --dry-run"));
         await lab.RunAsync("rm /srv/shop/fill");
 
+        const string Swap = $"mkdir /srv/shop/new; holdfast database swap {ShopLab.Data} /srv/shop/new /srv/shop/old";
+        Assert.Contains("A server still runs", await lab.RefusalAsync(Swap));
+
         // Only a restored directory has this file.
         await lab.RunAsync("echo holdfast.cnf >/srv/refused");
         Assert.Contains("'holdfast recover cancel' returns role shop", await lab.RefusalAsync($"{rewind} --yes"));
@@ -29,10 +32,8 @@ public sealed class MariaDbRewindFailureTests(MariaDbLab lab) : IClassFixture<Ma
         await lab.RunAsync("rm /srv/refused; holdfast role stop shop --wait");
         var request = $$""" "scenario": "database", "vault": "main", "options": {"database": "shop", "as-of": "{{time}}"} """;
         var fingerprint = (await PostAsync("plan", request)).GetProperty("plan").Text("fingerprint");
-        var job = (await PostAsync("start", $"{request}, \"fingerprint\": \"{fingerprint}\"")).Text("job");
-        await lab.RunAsync($"until holdfast job show {job} --json | grep -q '\"ended\": *\"'; do sleep 1; done");
-        var run = (await lab.Cluster.SeeAsync(lab["a"], $"jobs/{job}")).GetProperty("job").GetProperty("last");
-        Assert.True(run.Text("state") == "completed", run.GetRawText());
+        await PostAsync("start", $"{request}, \"fingerprint\": \"{fingerprint}\"");
+        await lab.AwaitRecoveryJobAsync();
         Assert.Equal("1", await lab.RowsAsync());
     }
 

@@ -1,6 +1,6 @@
 using System.Text.Json;
 using Holdfast.EndToEnd.Tests.Labs;
-using Holdfast.Lab.Hosts;
+using Holdfast.Lab.Linux;
 using Xunit;
 
 namespace Holdfast.EndToEnd.Tests.Databases.Standalone;
@@ -9,6 +9,7 @@ namespace Holdfast.EndToEnd.Tests.Databases.Standalone;
 public abstract class ShopLab() : ClusterFixture(["a"], profile: "wan")
 {
     public const string Data = "/srv/shop/data";
+    public const string ManagementAddress = "10.77.0.200";
     public const string Vault = "-r /opt/beats/vault -p /opt/beats/key";
 
     private static readonly TimeSpan CommandLimit = TimeSpan.FromMinutes(4);
@@ -69,6 +70,17 @@ public abstract class ShopLab() : ClusterFixture(["a"], profile: "wan")
         await RunAsync($"holdfast job run {jobs.Single(name => name.EndsWith("-log", StringComparison.Ordinal))} --wait");
     }
 
+    public async Task AwaitRecoveryJobAsync()
+    {
+        JsonElement run = default;
+        await Waiting.UntilAsync(HasEndedAsync, CommandLimit, "the recovery's job ends", TimeSpan.FromSeconds(1));
+        Assert.True(run.Text("state") == "completed", run.GetRawText());
+
+        async Task<bool> HasEndedAsync() =>
+            (await Cluster.SeeAsync(this["a"], "jobs")).EnumerateArray().Single(job => job.Text("kind") == "recover").TryGetProperty("last", out run)
+            && run.ValueKind == JsonValueKind.Object;
+    }
+
     /// <summary>Rewinds in every direction, and then restores the latest point as a copy.</summary>
     public async Task RewindRepeatedlyAsync(string restoreOptions = "")
     {
@@ -110,7 +122,7 @@ public abstract class ShopLab() : ClusterFixture(["a"], profile: "wan")
 
     protected override async Task PrepareAsync()
     {
-        Management = "10.77.0.200/24";
+        Management = $"{ManagementAddress}/24";
         if (HasDisk)
             await Lab.AddSharedDiskAsync("shop", 512 << 20);
     }
@@ -118,9 +130,9 @@ public abstract class ShopLab() : ClusterFixture(["a"], profile: "wan")
     protected override async Task FinishAsync()
     {
         const string Disk = "disk: { type: disk, device: /dev/shared/shop, target: /srv/shop, fence: lease }";
-        LabHost host = this["a"];
+        var host = this["a"];
         await RunAsync(
-            $"mkdir -p /srv/shop; "
+            "mkdir -p /srv/shop; "
                 + (HasDisk ? $"mount /dev/shared/shop /srv/shop\n{Initialization}\numount /srv/shop" : Initialization)
         );
         await Cluster.ApplyAsync(
