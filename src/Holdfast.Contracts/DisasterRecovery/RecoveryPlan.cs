@@ -54,6 +54,10 @@ public sealed record RecoveryPlan
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Remaining { get; init; }
 
+    /// <summary>Gets what cancelling the recovery undoes; null if it undoes nothing.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? CancelEffect { get; init; }
+
     /// <summary>Gets the scenario's own values for its steps, such as devices and sizes. They contain no secrets.</summary>
     public IReadOnlyDictionary<string, string> Parameters
     {

@@ -43,6 +43,8 @@ internal static class RewindPlanner
                     + $"The present directory is kept as {order.Aside}.",
             ],
             Warnings = [.. facts.Warnings, .. restore.Warnings, .. Warnings(facts)],
+            CancelEffect = $"Unless the restored server has passed its check, role {database.Role} returns to its "
+                + "data directory from before the rewind.",
             EstimatedSeconds = FixedSeconds + restore.Bytes / BytesPerSecond,
             Parameters = order.ToParameters(),
         };

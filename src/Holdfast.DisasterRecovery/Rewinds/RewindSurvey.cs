@@ -22,6 +22,8 @@ internal sealed class RewindSurvey(DisasterRecoveryContext context, Cancellation
             ?? throw ScenarioErrors.InvalidOption(DatabaseScenario.Name, "can be rewound only on a node of its cluster.");
         var cluster = context.LocalAgent!;
         var database = RoleDatabase.Find(await RoleDatabase.ListJobsAsync(cluster, stop), name) ?? throw RoleDatabase.NotFound(name);
+        if (timeline is not null && database.Engine.UsesBinaryLog)
+            throw ScenarioErrors.InvalidOption(DatabaseScenario.Timeline, $"does not apply to {database.Engine.Title}.");
         var role = await cluster.CallAsync(RoleApi.Get.At(database.Role), stop);
         var jobs = await cluster.CallAsync(JobApi.List, stop);
         var log = database.Logs.FirstOrDefault(job =>

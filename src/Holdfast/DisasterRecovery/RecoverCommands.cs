@@ -74,7 +74,7 @@ internal static class RecoverCommands
         var (shared, directory, yes) = (new RecoverOptions(), RecoverOptions.JournalDirectory(), Confirmation.Option());
         var verb = new Verb(
             "cancel",
-            "Give up the unfinished recovery on this machine and unpin its snapshots. What it wrote is not undone.",
+            "Give up the unfinished recovery on this machine and unpin its snapshots. Only a rewind is undone.",
             "holdfast recover cancel --vault /srv/vault"
         )
         {
@@ -96,14 +96,14 @@ internal static class RecoverCommands
                         DryRun.Show(
                             run,
                             $"Would give up this recovery and unpin its snapshots: {plan.Title}.",
-                            $"{plan.Steps.Count(step => step.Done)} of its {plan.Steps.Count} steps are done and would not be undone."
+                            plan.CancelEffect ?? $"{plan.Steps.Count(step => step.Done)} of its {plan.Steps.Count} steps are done and would not be undone."
                         );
                         return;
                     }
 
                     using var exclusive = journals.Lock();
                     var journal = journals.RequireCurrent();
-                    Confirmation.Ask(run, yes, $"{journal.Plan.Title}: give up this recovery?");
+                    Confirmation.Ask(run, yes, $"{journal.Plan.CancelEffect} {journal.Plan.Title}: give up this recovery?".TrimStart());
                     shared.DefaultToVaultOf(journal);
                     await shared.UseAsync(run, CancelAsync, stop);
 

@@ -104,8 +104,8 @@ function GiveUpDialog({ recovery, onClose }: { recovery: UnfinishedRecovery; onC
       onClose={onClose}
     >
       <Text size="sm">
-        What the recovery has written is not undone, and it cannot be resumed afterwards. Roles that it stopped may stay
-        offline; the result says which.
+        {recovery.plan.cancelEffect ?? 'What the recovery has written is not undone.'} It cannot be resumed afterwards.
+        Roles that it stopped may stay offline; the result says which.
       </Text>
     </ConfirmDialog>
   );
