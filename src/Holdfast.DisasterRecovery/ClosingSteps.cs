@@ -1,7 +1,9 @@
+using System.Text.Json;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Settings;
 using Holdfast.Contracts;
 using Holdfast.Contracts.DisasterRecovery;
+using Holdfast.Contracts.Formatting;
 using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.DisasterRecovery;
@@ -9,17 +11,70 @@ namespace Holdfast.DisasterRecovery;
 /// <summary>The steps that the recoveries share which put data into service (ADR 168).</summary>
 internal static class ClosingSteps
 {
+    private const string ForkKey = "fork";
+
     /// <summary>It must run before the data is backed up again, or that backup would count as abandoned.</summary>
     public static ScenarioStep RecordFork(string clusterId, RecoveryFork fork) =>
-        new("fork", "Record the recovered point, so that later recoveries continue from it", async (context, stop) =>
-            await (await context.ConnectAsync(clusterId, stop)).CallAsync(DisasterRecoveryApi.RecordFork, fork, stop)
+        new("fork", "Record the recovered point, so that later recoveries continue from it", (context, stop) =>
+            RecordForkAsync(context, clusterId, fork, stop)
         );
+
+    /// <summary>A recovery that is resumed after its role has run would abandon every backup since then.</summary>
+    public static ScenarioStep RecordForkWhile(
+        string clusterId,
+        RecoveryFork fork,
+        Func<DisasterRecoveryContext, CancellationToken, Task<bool>> isStopped
+    ) =>
+        RecordFork(clusterId, fork) with
+        {
+            RunAsync = async (context, stop) =>
+            {
+                if (await isStopped(context, stop))
+                    await RecordForkAsync(context, clusterId, fork, stop);
+                else
+                    context.Warn(
+                        "The recovered point is not recorded, because the role may have run since the recovery was "
+                            + "interrupted. Until its next backup, another recovery may choose a snapshot from after "
+                            + $"{Phrases.Instant(fork.Point)}."
+                    );
+            },
+        };
+
+    /// <summary>Stores a fork in a plan, for <see cref="ForkIn"/>.</summary>
+    public static KeyValuePair<string, string> ForkParameter(RecoveryFork fork) =>
+        new(ForkKey, JsonSerializer.Serialize(fork, ApiJson.Default.RecoveryFork));
+
+    public static RecoveryFork? ForkIn(RecoveryPlan plan) =>
+        plan.Parameters.TryGetValue(ForkKey, out var json)
+            ? JsonSerializer.Deserialize(json, ApiJson.Default.RecoveryFork)
+            : null;
+
+    /// <summary>Says what a cluster forgets when it records one more fork; null if nothing.</summary>
+    public static string? DescribeForgotten(IReadOnlyList<RecoveryFork>? forks) =>
+        forks is [var oldest, ..] && forks.Count >= RecoveryFork.MostKept
+            ? $"The cluster remembers its last {RecoveryFork.MostKept} recoveries, so it forgets the one at "
+                + $"{Phrases.Instant(oldest.At)}. Unless that data has been backed up since, the snapshots that it "
+                + "rejected can be chosen again."
+            : null;
 
     /// <param name="role">The role that has to run for these backups; null for none.</param>
     public static ScenarioStep StartBackups(string clusterId, IReadOnlyList<string> jobs, string? role = null) =>
         new("protect", $"Start the backups {string.Join(", ", jobs)}", (context, stop) =>
             StartBackupsAsync(context, clusterId, jobs, role, stop)
         );
+
+    private static async Task RecordForkAsync(
+        DisasterRecoveryContext context,
+        string clusterId,
+        RecoveryFork fork,
+        CancellationToken token
+    )
+    {
+        var cluster = await context.ConnectAsync(clusterId, token);
+        if (DescribeForgotten((await cluster.CallAsync(DisasterRecoveryApi.GetLayout, token)).Forks) is { } forgotten)
+            context.Warn(forgotten);
+        await cluster.CallAsync(DisasterRecoveryApi.RecordFork, fork, token);
+    }
 
     private static async Task StartBackupsAsync(
         DisasterRecoveryContext context,

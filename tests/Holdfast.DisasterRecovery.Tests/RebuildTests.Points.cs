@@ -1,4 +1,9 @@
+using Holdfast.Cluster.Replication;
+using Holdfast.Configuration;
+using Holdfast.Contracts.Databases;
+using Holdfast.Contracts.Policies;
 using Holdfast.DisasterRecovery.Rebuilds;
+using Holdfast.Store.Registry;
 using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.DisasterRecovery.Tests;
@@ -54,6 +59,55 @@ public sealed partial class RebuildTests
 
         Assert.Empty(order.Backups);
         Assert.Contains(order.Remaining, line => line.Contains("--replaces-vault /vault"));
+    }
+
+    [Fact]
+    public void A_repeated_rebuild_names_the_role_that_it_deletes() =>
+        Assert.Contains(
+            RebuildPlanner.Plan(Facts(Blank, Mapping) with { PresentRoles = ["orders", "web"] }).Overwrites,
+            line => line.StartsWith("Role orders of the earlier rebuild", StringComparison.Ordinal)
+        );
+
+    [Theory]
+    [InlineData("42", 5, "0/3000100", false)]
+    [InlineData("43", 5, "0/3000100", true)]
+    [InlineData("42", 4, "0/3000100", true)]
+    [InlineData("42", 5, "0/2FFFFF8", true)]
+    public void A_database_that_is_not_at_its_planned_point_is_noticed(string id, int timeline, string lsn, bool differs)
+    {
+        var first = new DatabasePromotion(Noon, PromotionKind.Initial, null, "x", timeline, lsn, 0, false);
+
+        Assert.Equal(differs, new PlannedPoint("42", 4, "0/3000000").FindDifference(id, first) is not null);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_policy_goes_on_updating_a_job_that_only_the_rebuild_has_changed(bool wasIntact)
+    {
+        var prune = Backup.ToView().Roles[new("prune")].Value;
+        var marked = JobDigest.Add(wasIntact ? prune : prune with { PossibleOwners = [new("c")] });
+        var stored = RegistryJson.Encode(marked with { PossibleOwners = [] }, RegistryJson.Default.RoleSpec);
+        var backup = Backup with { Records = Backup.Records.SetItem(RegistryKeys.Role(prune.Name), stored) };
+
+        var mapped = new ConfigurationMapper(Mapping).Map(backup, null).ToView().Roles[prune.Name].Value;
+
+        Assert.Equal(("/copy", wasIntact), (mapped.Resources[0].Text("vault"), JobDigest.IsIntact(mapped)));
+    }
+
+    [Fact]
+    public void A_copy_that_replaces_its_source_leaves_no_second_copy()
+    {
+        const string Copy =
+            "kind: Job\nname: copy\nrun: copy\nschedule: on-demand\nvault: /copy\npassword-file: /key\n"
+            + "from-vault: /vault\nfrom-password-file: /password";
+        var facts = Facts(Blank, Mapping);
+        var copy = new RoleMapper(Mapping).Map(ReleasedBackup(Copy).ToView().Roles[new("copy")].Value);
+
+        var plan = RebuildPlanner.Plan(facts with { Roles = [.. facts.Roles, copy] });
+
+        Assert.Contains(plan.Remaining!, line => line.Contains("no second copy"));
+        Assert.DoesNotContain(RebuildPlanner.Plan(facts).Remaining!, line => line.Contains("no second copy"));
     }
 
     [Fact]

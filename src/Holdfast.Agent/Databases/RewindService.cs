@@ -12,11 +12,12 @@ namespace Holdfast.Agent.Databases;
 /// <summary>Hands a rewind to a database's primary.</summary>
 internal sealed class RewindService(ClusterOperations cluster, EventJournal journal, TimeProvider time)
 {
-    private static readonly string[] FinalErrors =
+    // The rewind first saves the newest WAL, which may be all that is missing.
+    private static readonly string[] UnsavedWalErrors =
     [
-        "database.no-base",
-        "database.target-too-early",
-        "database.timelines-diverged",
+        "database.target-too-late",
+        "database.wal-missing",
+        "database.timeline-unknown",
     ];
 
     private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(10);
@@ -30,7 +31,8 @@ internal sealed class RewindService(ClusterOperations cluster, EventJournal jour
     {
         var (view, seen) = cluster.CurrentSituation();
         var rewind = RewindRequests.Begin(view, seen, name, request);
-        await RequireTargetAsync(name, rewind, preview => look(view.ReplicationOf(name)!.Primary.Node, preview));
+        var primary = view.ReplicationOf(name)!.Primary.Node;
+        var doubt = await CheckTargetAsync(name, rewind, preview => look(primary, preview));
         var target = request switch
         {
             { TargetTime: { } at } => $"{at.UtcDateTime:u}",
@@ -40,7 +42,7 @@ internal sealed class RewindService(ClusterOperations cluster, EventJournal jour
         };
         return $"Database {name} would return to {target} from the vault of job {rewind.Job}, without any later "
             + "commit. Its primary would restart and keep the present data directory, and its standbys would be "
-            + "cloned again.";
+            + $"cloned again.{doubt}";
     }
 
     public async Task<DatabaseRewind> BeginAsync(RoleName name, DatabaseRewindRequest request)
@@ -69,7 +71,8 @@ internal sealed class RewindService(ClusterOperations cluster, EventJournal jour
         bool IsUnanswered() => cluster.Situation().View.RewindOf(name)?.Phase == RewindPhase.Requested;
     }
 
-    private static async Task RequireTargetAsync(RoleName name, RewindRecord rewind, Func<LookRequest, Task> look)
+    /// <returns>What remains uncertain, as sentences to append; empty if the vault covers the target.</returns>
+    private static async Task<string> CheckTargetAsync(RoleName name, RewindRecord rewind, Func<LookRequest, Task> look)
     {
         var source = rewind.Source;
         var preview = new LookRequest(
@@ -85,8 +88,14 @@ internal sealed class RewindService(ClusterOperations cluster, EventJournal jour
         try
         {
             await look(preview);
+            return "";
         }
-        catch (HoldfastException error) when (FinalErrors.Contains(error.Code))
+        catch (HoldfastException error) when (UnsavedWalErrors.Contains(error.Code))
+        {
+            return $" The vault does not cover the target yet. {error.Message} The rewind saves the newest WAL first, "
+                + "and changes nothing if that is not enough.";
+        }
+        catch (HoldfastException error)
         {
             throw new HoldfastException(
                 ErrorKind.Conflict,
@@ -95,10 +104,6 @@ internal sealed class RewindService(ClusterOperations cluster, EventJournal jour
                 error.Hint,
                 error
             );
-        }
-        catch (HoldfastException)
-        {
-            // The rewind first saves the newest WAL, which may be all that is missing.
         }
     }
 

@@ -1,12 +1,15 @@
 using System.Collections.Immutable;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Roles;
+using Holdfast.Cluster.Upgrades;
 
 namespace Holdfast.Cluster.Replication;
 
 /// <summary>The last request to return a database to an earlier point: key <c>rewinds/{role}</c> (ADR 146).</summary>
 public sealed record RewindRecord
 {
+    public const int ReachedPointFormat = 5;
+
     /// <summary>Gets the version of this record's format.</summary>
     public int Version { get; init; } = 1;
 
@@ -27,6 +30,10 @@ public sealed record RewindRecord
     public RewindPhase Phase { get; init; }
 
     public CopyState? Restored { get; init; }
+
+    /// <summary>Gets the WAL position and the time of the last commit, as the restored server reported them.</summary>
+    [SinceFormat(ReachedPointFormat)]
+    public string? ReachedPoint { get; init; }
 
     public string? Error { get; init; }
 

@@ -44,15 +44,13 @@ internal sealed class ConfigurationMapper(RebuildMapping mapping)
         records.RemoveRange(view.Disks.Keys.Select(name => RegistryKeys.Disks + name)); // Their devices are lost.
         records.RemoveRange(roles.Select(role => RegistryKeys.Role(role.Name)));
         var policies = PoliciesIn(backup);
-        var jobs = new PolicyJobMapper(mapping);
         var type = StoredItemHistories.Default.ItemHistories;
         var histories = records.TryGetValue(Histories, out var stored)
             ? JsonSerializer.Deserialize(stored.Span, type)!
             : ItemHistories.Empty;
-        if (jobs.Map(histories, Kept(roles)) is var moved && moved != histories)
+        if (new PolicyJobMapper(mapping).Map(histories, Kept(roles)) is var moved && moved != histories)
             records[Histories] = JsonSerializer.SerializeToUtf8Bytes(moved, type);
-        var renamed = Kept(roles).Select(jobs.Map).OfType<RoleSpec>();
-        foreach (var role in renamed.Select(new RoleMapper(mapping).Map))
+        foreach (var role in Kept(roles).Select(Map).OfType<RoleSpec>())
         {
             records[RegistryKeys.Role(role.Name)] = RegistryJson.Encode(role, RegistryJson.Default.RoleSpec);
 
@@ -93,6 +91,15 @@ internal sealed class ConfigurationMapper(RebuildMapping mapping)
         where !role.Deleting && role.Name != ManagementRole.Name
         where !(role.IsJobOnly() && mapping.IsRehearsal)
         select role;
+
+    // The mapping is no edit by a person, so a policy goes on updating its job without asking.
+    private RoleSpec? Map(RoleSpec role)
+    {
+        if (new PolicyJobMapper(mapping).Map(role) is not { } renamed)
+            return null;
+        var mapped = new RoleMapper(mapping).Map(renamed);
+        return JobDigest.IsIntact(role) ? JobDigest.Add(mapped) : mapped;
+    }
 
     public static bool IsNamedAfterNode(PolicyThing item) => item.Kind is ThingKind.Node or ThingKind.Machine;
 

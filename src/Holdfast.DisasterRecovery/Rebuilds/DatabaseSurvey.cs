@@ -62,10 +62,11 @@ internal sealed class DatabaseSurvey(
             };
         try
         {
-            var plan = await PlanAsync(ChainOf(all, snapshot), request =>
+            var chain = ChainOf(all, snapshot);
+            var plan = await PlanAsync(chain, request =>
                 new MemberSeed(new() { Name = role }, request).PlanAsync(cancellationToken)
             );
-            var source = Describe(role, plan);
+            var source = Describe(role, plan) with { Point = PlannedPoint.Of(plan, chain) };
             return source with { Warnings = [.. selected.Warnings, .. source.Warnings] };
         }
         catch (HoldfastException error) when (error.Kind != ErrorKind.Unavailable)

@@ -43,6 +43,9 @@ internal sealed record RebuildFacts(
     /// <summary>Gets the data that is in the way on the new nodes, and is moved aside.</summary>
     public IReadOnlyList<RebuildItem> InTheWay { get; init; } = [];
 
+    /// <summary>Gets the roles that the new cluster already has.</summary>
+    public IReadOnlyList<string> PresentRoles { get; init; } = [];
+
     /// <summary>Gets the former vaults that the new nodes do not find.</summary>
     public IReadOnlyCollection<string> LostVaults { get; init; } = [];
 

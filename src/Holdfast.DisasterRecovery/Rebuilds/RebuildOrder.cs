@@ -37,6 +37,9 @@ internal sealed record RebuildOrder(
     /// <summary>Gets those of the <see cref="Backups"/> that run at once.</summary>
     public IReadOnlyList<string>? FirstBackups { get; init; }
 
+    /// <summary>Gets the point of each replicated database, by its role.</summary>
+    public IReadOnlyDictionary<string, PlannedPoint>? Points { get; init; }
+
     public static RebuildOrder Of(RecoveryPlan plan) =>
         VersionedJson.Read(
             Encoding.UTF8.GetBytes(plan.Parameters[Key]),

@@ -56,6 +56,9 @@ internal static class RebuildPlanner
         )
         {
             Fork = facts.Mapping.IsRehearsal ? null : ForkOf(facts, snapshots.Skip(1).ToList()),
+            Points = facts
+                .Databases.Where(database => database.Point is not null)
+                .ToDictionary(database => database.Snapshots[0].Item, database => database.Point!),
             FirstBackups = [.. rules.Backups.Where(IsBaseBackup).Select(job => job.Name.Value)],
         };
         return new()
@@ -69,6 +72,9 @@ internal static class RebuildPlanner
             [
                 "The new cluster's users, API tokens, grants and settings, with those in the manifest.",
                 .. volumes.SelectMany(volume => volume.Overwrites),
+                .. facts
+                    .PresentRoles.Where(facts.Mapping.Databases.ContainsKey)
+                    .Select(role => $"Role {role} of the earlier rebuild, which is deleted and created again."),
                 .. facts.InTheWay.Select(item => $"{item.Name}, which is kept as {item.AsidePath}."),
             ],
             Blockers =
@@ -266,6 +272,12 @@ internal static class RebuildPlanner
             select $"Not restored: {item.Name}. See '{item.Command}'.";
     }
 
+    private static bool CopiesFromReplacedVault(RoleSpec role, RebuildMapping mapping) =>
+        role.IsJobOnly()
+        && StartRules.OptionsOf(role) is CopyJob copy
+        && mapping.IsFormerVault(copy.Source.Location)
+        && !mapping.IsOtherVault(copy.Vault.Location);
+
     private static IEnumerable<string> Remaining(RebuildFacts facts, StartRules rules)
     {
         foreach (var (role, reason) in rules.Stopped)
@@ -279,6 +291,9 @@ internal static class RebuildPlanner
         foreach (var vault in facts.LostVaults)
             yield return $"The vault {vault} was not found, so the backups into it stay paused. If this vault takes "
                 + $"its place, rebuild with --replaces-vault {PlanText.Quote(vault)}. Otherwise, change the policies.";
+        if (facts.Roles.Any(role => CopiesFromReplacedVault(role, facts.Mapping)))
+            yield return $"This vault was the copy of {facts.Mapping.FormerVault} and now takes its place, so the "
+                + "backups have no second copy. Create another vault, and copy to it.";
         foreach (var policy in facts.Mapping.IsRehearsal ? [] : facts.Policies)
         {
             var named = policy.Things.Select(one => ConfigurationMapper.IsNamedAfterNode(one) ? one.Name : one.Node);

@@ -1,6 +1,7 @@
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Roles;
 using Holdfast.Contracts;
+using Holdfast.Contracts.Databases;
 using Holdfast.Contracts.DisasterRecovery;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
@@ -179,11 +180,30 @@ internal sealed class RebuildSteps(RebuildOrder order)
         var roles = await ClusterRoles.ConnectAsync(context, order.ClusterId, cancellationToken);
         await roles.StartAsync(names, cancellationToken);
         foreach (var database in names.Where(order.Mapping.Databases.ContainsKey))
+        {
             await new RoleWatch(context, roles.Api).UntilAsync(database, AcceptsWrites, cancellationToken);
+            if (order.Points?.GetValueOrDefault(database) is { } point)
+                Compare(context, point, await roles.Api.CallAsync(ReplicatedDatabaseApi.Get.At(database), cancellationToken));
+        }
 
         // A synchronous primary is online before its first standby is cloned, but admits no clients until then.
         static bool AcceptsWrites(RoleSummary role) =>
             role.Desired == DesiredState.Offline || RoleWatch.RequireNotFailed(role).Health is "healthy" or "degraded";
+    }
+
+    private static void Compare(DisasterRecoveryContext context, PlannedPoint point, ReplicatedDatabase database)
+    {
+        if (database.Promotions is not [.., var first])
+            context.Warn($"Database {database.Name} was stopped before it was restored. It is restored when it starts.");
+        else if (point.FindDifference(database.SystemId, first) is { } difference)
+            throw new HoldfastException(
+                ErrorKind.Conflict,
+                "recover.blocked",
+                $"Database {database.Name} is not at the planned point: {difference}.",
+                "Run 'holdfast recover cancel', stop the restored roles, and rebuild again with --overwrite."
+            );
+        else
+            context.Say($"  Database {database.Name} continues from {first.Lsn}, on timeline {first.Timeline}.");
     }
 
     private Task ResumeAsync(DisasterRecoveryContext context, CancellationToken cancellationToken) =>

@@ -54,13 +54,15 @@ internal sealed class RebuildSurvey(
         );
         var skipped = options.Skipped(view.Roles.Keys.Select(role => role.Value));
         var mapping = await MapAsync(options, former, backup, snapshot);
-        await CheckClusterAsync();
+        var status = await cluster.CallAsync(ClusterApi.Get, cancellationToken);
+        CheckCluster(status);
         List<Snapshot> snapshots = [.. (await context.SnapshotsAsync(cancellationToken)).Where(selector.Accepts)];
         var isRepeated = local.Predecessors.Count > 0;
         if (local.Predecessors is [var earlier, ..])
             _warnings.Add(
-                $"This cluster was already restored at {Phrases.Instant(earlier.Until)}. The rebuild starts again from "
-                    + "the lost cluster's backups, and uses nothing that was written or backed up here."
+                $"This cluster was already restored at {Phrases.Instant(earlier.Until)}. The rebuild pauses all jobs "
+                    + "and starts again from the lost cluster's backups. It uses nothing that was written or backed "
+                    + "up here."
             );
         var point = selector.AsOf
             ?? snapshots.Where(DatabaseSurvey.HasData).Select(one => one.Time).Append(snapshot.Time).Max();
@@ -127,6 +129,7 @@ internal sealed class RebuildSurvey(
             Snapshots = snapshots,
             Point = point,
             InTheWay = inTheWay,
+            PresentRoles = [.. status.Roles.Select(role => role.Name)],
             LostVaults = mapping.IsRehearsal ? [] : await hosts.FindLostVaultsAsync(former, cancellationToken),
         };
     }
@@ -180,9 +183,8 @@ internal sealed class RebuildSurvey(
         return item with { Content = content };
     }
 
-    private async Task CheckClusterAsync()
+    private void CheckCluster(ClusterStatus status)
     {
-        var status = await cluster.CallAsync(ClusterApi.Get, cancellationToken);
         if (status.Stopped || status.Maintenance is not null)
             _blockers.Add("The cluster is stopped or in maintenance. Start it, or end the maintenance.");
         if (local.RecordFormat < RecoveryFork.SinceFormat)

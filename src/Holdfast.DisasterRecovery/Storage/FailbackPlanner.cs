@@ -45,6 +45,7 @@ internal static class FailbackPlanner
 {
     public const string Scenario = "failback";
 
+    private const string BackupsPrefix = "backups:";
     private const double FixedSeconds = 15;
     private const double CopiedBytesPerSecond = 100e6;
 
@@ -116,9 +117,24 @@ internal static class FailbackPlanner
                     )
                 )
                 .Append(new(StoragePlanner.StartParameter, string.Join(',', started.Distinct())))
+                .Concat(BackupParameters(cluster, volumes))
                 .ToDictionary(),
         };
     }
+
+    /// <summary>The jobs that back up a role's repaired disks. A plan of an earlier release has none.</summary>
+    public static string[] BackupsOf(RecoveryPlan plan, string role) =>
+        plan.Parameters.GetValueOrDefault(BackupsPrefix + role)?.Split(',') ?? [];
+
+    private static IEnumerable<KeyValuePair<string, string>> BackupParameters(
+        ClusterLayout cluster,
+        IReadOnlyList<RepairedVolume> volumes
+    ) =>
+        from standIn in volumes.Select(one => one.Failback.StandIn)
+        let declared = cluster.Volumes.FirstOrDefault(volume => volume.Id == standIn.Volume.Id)
+        from job in standIn.PausedJobs.Concat(declared?.BackupJobs ?? [])
+        group job by standIn.Volume.Role into jobs
+        select KeyValuePair.Create(BackupsPrefix + jobs.Key, string.Join(',', jobs.Distinct()));
 
     private static string DescribeOverwrite(RepairedVolume volume)
     {

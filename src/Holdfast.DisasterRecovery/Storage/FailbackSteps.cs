@@ -35,6 +35,11 @@ internal sealed class FailbackSteps(RecoveryPlan plan, IFailbackDisks? targets =
         if (StorageSteps.StartStep(plan) is { } start)
             yield return start;
         yield return new("clean-up", "Delete the appliance's copies", CleanUpAsync);
+        foreach (var role in Roles)
+        {
+            if (FailbackPlanner.BackupsOf(plan, role) is [_, ..] jobs)
+                yield return ClosingSteps.StartBackups(plan.ClusterId, jobs, role) with { Id = $"protect:{role}" };
+        }
     }
 
     public async Task<string> CancelAsync(DisasterRecoveryContext context, CancellationToken cancellationToken)

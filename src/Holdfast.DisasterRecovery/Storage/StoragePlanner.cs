@@ -1,8 +1,10 @@
+using Holdfast.Cluster.Settings;
 using Holdfast.Contracts.DisasterRecovery;
 using Holdfast.Contracts.Formatting;
 using Holdfast.DisasterRecovery.Appliances;
 using Holdfast.DisasterRecovery.Volumes;
 using Holdfast.Linux.Iscsi;
+using Holdfast.Model.Points;
 using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.DisasterRecovery.Storage;
@@ -125,9 +127,16 @@ internal static class StoragePlanner
                     new(StartParameter, string.Join(',', standIns.Select(one => one.Volume.Role).Intersect(started)))
                 )
                 .Append(new(PasswordParameter, facts.PasswordFile ?? ""))
+                .Concat(CanFork(facts, standIns) ? [ClosingSteps.ForkParameter(ForkOf(standIns))] : [])
                 .ToDictionary(),
         };
     }
+
+    private static bool CanFork(StorageFacts facts, List<StandIn> standIns) =>
+        standIns.Count > 0 && facts.Cluster.RecordFormat >= RecoveryFork.SinceFormat;
+
+    private static RecoveryFork ForkOf(List<StandIn> standIns) =>
+        new(standIns.ConvertAll(one => ForkHistory.KeyOfVolume(one.Volume.Id)), standIns.Max(one => one.Snapshot.Time));
 
     private static IEnumerable<string> BlockersOf(LostVolume lost, bool isNamed)
     {

@@ -1,3 +1,4 @@
+using Holdfast.Cluster.Roles;
 using Holdfast.Contracts;
 using Holdfast.Contracts.DisasterRecovery;
 using Holdfast.Contracts.Nodes;
@@ -34,6 +35,8 @@ internal sealed class StorageSteps(RecoveryPlan plan)
         }
 
         yield return new("switch", "Change the disks' declarations", SwitchAsync);
+        if (ClosingSteps.ForkIn(plan) is { } fork)
+            yield return ClosingSteps.RecordForkWhile(plan.ClusterId, fork, AreStoppedAsync);
         if (StartStep(plan) is { } start)
             yield return start;
     }
@@ -97,6 +100,13 @@ internal sealed class StorageSteps(RecoveryPlan plan)
             "vault.snapshot-missing",
             $"The vault no longer has snapshot {standIn.Snapshot.Id[..8]} of {standIn.Volume.Id}."
         );
+
+    private async Task<bool> AreStoppedAsync(DisasterRecoveryContext context, CancellationToken cancellationToken)
+    {
+        var cluster = await context.ConnectAsync(plan.ClusterId, cancellationToken);
+        var roles = await cluster.CallAsync(RoleApi.List, cancellationToken);
+        return roles.Where(role => Roles.Contains(role.Name)).All(role => role.Desired == DesiredState.Offline);
+    }
 
     private async Task<bool> IsSwitchedAsync(ClusterRoles cluster, CancellationToken cancellationToken) =>
         (await cluster.ReadDiskAsync(_standIns[0].Volume, cancellationToken)).Disk.Device == _standIns[0].Url;

@@ -70,7 +70,7 @@ internal sealed record PolicyBatch(ImmutableArray<Policy> Policies, ImmutableArr
         from policy in Compiled.Zip(Previews)
         from job in policy.First.Jobs
         where policy.Second.Jobs.Any(change => change.Name == job.Name && change.Action is "create" or "update")
-        select HasDigests ? JobDigest.Declare(job) : job.Declaration;
+        select HasDigests ? job.DeclareWithDigest() : job.Declaration;
 
     private static Policy? Stored(ImmutableArray<Policy> present, Policy policy) =>
         present.FirstOrDefault(known => known.Identity == policy.Identity);

@@ -1,4 +1,5 @@
 using Holdfast.Cluster.Roles;
+using Holdfast.Contracts.Policies;
 
 namespace Holdfast.Management.Policies;
 
@@ -14,4 +15,8 @@ public sealed record PolicyJob(
 {
     /// <summary>Gets whether it is a check that the policy does not configure, and can share with others.</summary>
     public bool IsDefaultCheck { get; init; }
+
+    /// <summary>Returns its declaration with its digest.</summary>
+    public string DeclareWithDigest() =>
+        $"{Declaration.TrimEnd('\n')}\n{PolicyJobKeys.Digest}: \"{JobDigest.Of(Role)}\"\n";
 }

@@ -77,7 +77,7 @@ internal sealed class PolicyJobService(
         async Task WriteAllAsync(bool isCheck)
         {
             var missing = plan.Missing.RemoveAll(job => IsCheck(job.Role) != isCheck);
-            await ApplyAsync(missing.Select(job => canUpdate ? JobDigest.Declare(job) : job.Declaration), null, token);
+            await ApplyAsync(missing.Select(job => canUpdate ? job.DeclareWithDigest() : job.Declaration), null, token);
             Note("created", [.. missing.Select(job => job.Role)]);
             var updates = plan.Updates.RemoveAll(role => IsCheck(role) != isCheck);
             await WriteAsync(updates, caller: null, token);

@@ -83,7 +83,7 @@ public sealed class DatabaseRehearsal(IDatabaseEngine engine, VaultRepository va
         using var folder = DatabaseScratch.Below(scratch);
         var restored = await engine.RestoreAsync(wanted with { Folder = folder.Data }, cancellationToken);
         await using var instance = await engine.StartTemporaryAsync(restored, cancellationToken);
-        await instance.DumpAsync(request, cancellationToken);
-        return restored;
+        var warnings = await instance.DumpAsync(request, cancellationToken);
+        return restored with { Warnings = [.. restored.Warnings, .. warnings] };
     }
 }

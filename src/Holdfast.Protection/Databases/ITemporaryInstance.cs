@@ -7,8 +7,9 @@ public interface ITemporaryInstance : IAsyncDisposable
     string ReachedPoint { get; }
 
     /// <summary>Writes one database, or one table of it, as the engine's own dump tool does.</summary>
+    /// <returns>Warnings about what the dump lacks.</returns>
     /// <exception cref="HoldfastException"><c>database.dump-failed</c> with what the tool said.</exception>
-    Task DumpAsync(DatabaseDumpRequest request, CancellationToken cancellationToken);
+    Task<IReadOnlyList<string>> DumpAsync(DatabaseDumpRequest request, CancellationToken cancellationToken);
 
     /// <summary>Checks everything that the engine can check of itself.</summary>
     Task<IReadOnlyList<DatabaseCheck>> CheckAsync(CancellationToken cancellationToken);

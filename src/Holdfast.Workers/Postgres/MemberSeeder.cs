@@ -19,7 +19,7 @@ internal sealed class MemberSeeder(MemberSeedOptions options, Action<string> war
     public static HelperHandler[] Handlers() => [MemberHelpers.Seed.HandledBy(HandleAsync)];
 
     /// <summary>Gives up root for good, and restores the directory.</summary>
-    public async Task RunAsync(OpenedVault vault, CancellationToken cancellationToken)
+    public async Task<MemberSeedResult> RunAsync(OpenedVault vault, CancellationToken cancellationToken)
     {
         var database = options.Database;
         var target = DatabaseRestorePoint.TargetOf(database);
@@ -47,25 +47,21 @@ internal sealed class MemberSeeder(MemberSeedOptions options, Action<string> war
                 IsInPlace = options.IsInPlace,
             }
         );
-        var warnings = options.StandbyFrom is null
-            ? await seed.RestorePrimaryAsync(cancellationToken)
-            : await seed.RestoreStandbyAsync(cancellationToken);
-        foreach (var warning in warnings)
+        var primary = options.StandbyFrom is null ? await seed.RestorePrimaryAsync(cancellationToken) : null;
+        foreach (var warning in primary?.Warnings ?? await seed.RestoreStandbyAsync(cancellationToken))
             warn(warning);
+        return new(primary?.ReachedPoint);
     }
 
-    private static async Task<NoContent> HandleAsync(
+    private static async Task<MemberSeedResult> HandleAsync(
         MemberSeedRequest request,
         HelperContext context,
         CancellationToken stop
     )
     {
         await using var vault = await new HelperVaults(context) { UsesCaches = false }.OpenAsync(request.Vault, stop);
-        await new MemberSeeder(request.Options, text => context.Warn(NameText.ForPeople(text)), context.Time).RunAsync(
-            vault,
-            stop
-        );
-        return new();
+        var seeder = new MemberSeeder(request.Options, text => context.Warn(NameText.ForPeople(text)), context.Time);
+        return await seeder.RunAsync(vault, stop);
     }
 
     // The account controls the directory and its parent, so root must not follow any path there.

@@ -14,6 +14,7 @@ public sealed class FailbackStepsTests(StepVault vault) : IClassFixture<StepVaul
             cluster.AssertRunsOn(FakeCluster.Device);
             Assert.Equal(new DiskDeclaration(FakeCluster.Device), cluster.Declared);
             Assert.Equal(FakeCluster.BackupJob, Assert.Single(cluster.ActiveJobs));
+            Assert.Equal(FakeCluster.BackupJob, Assert.Single(cluster.StartedJobs));
             Assert.Empty(cluster.Secrets);
             Assert.DoesNotContain(cluster.Roles.All, role => role.Name.Value == standIn.Name);
             Assert.False(Directory.Exists(standIn.Directory));

@@ -1,4 +1,5 @@
 using Holdfast.Cluster.Jobs;
+using Holdfast.Cluster.Settings;
 using Holdfast.Contracts.DisasterRecovery;
 using Holdfast.Contracts.Nodes;
 using Holdfast.DisasterRecovery.Appliances;
@@ -46,7 +47,9 @@ internal sealed class FakeCluster
         Nodes.MapRoutes(Client);
         Recoveries.MapRoutes(Client);
         Client.Query(AgentApi.Get, _ => new AgentInfo("", appliance.Node, Appliance.ClusterName, "", ""));
-        Client.Query(DisasterRecoveryApi.GetLayout, _ => StepVault.Layout);
+        Client.Query(DisasterRecoveryApi.GetLayout, _ => StepVault.Layout with { Forks = Forks });
+        Client.Command(DisasterRecoveryApi.RecordFork, (_, fork) => RecordFork(fork));
+        Client.Query(JobApi.Run, RunJob);
         Client.Query(JobApi.List, _ => Jobs.Select(DescribeJob).ToList());
         Client.Command(JobApi.Pause, (name, _) => PausedJobs.Add(Roles.Find(name).Name.Value));
         Client.Command(JobApi.Resume, name => PausedJobs.Remove(Roles.Find(name).Name.Value));
@@ -67,6 +70,10 @@ internal sealed class FakeCluster
     public FakeFailbackDisks Repaired { get; } = new();
 
     public Dictionary<string, string> Secrets { get; } = [];
+
+    public List<RecoveryFork> Forks { get; } = [];
+
+    public HashSet<string> StartedJobs { get; } = [];
 
     public IEnumerable<string> ActiveJobs => Jobs.Except(PausedJobs);
 
@@ -92,6 +99,19 @@ internal sealed class FakeCluster
     }
 
     private static JobInfo DescribeJob(string name) => new(name, "command", "", default, "", null, null, null, null);
+
+    private void RecordFork(RecoveryFork fork)
+    {
+        Assert.False(Roles.IsRunning("db"), "A fork would abandon the backups of a role that runs.");
+        Forks.Add(fork);
+    }
+
+    private JobRunAnswer RunJob(string name)
+    {
+        Assert.DoesNotContain(name, PausedJobs);
+        StartedJobs.Add(name);
+        return new("run", "Started.");
+    }
 
     private void Seal(SealPasswordRequest request)
     {

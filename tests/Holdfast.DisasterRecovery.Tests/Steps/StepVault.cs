@@ -25,7 +25,10 @@ public sealed class StepVault : IAsyncLifetime, IDisposable
             "c1",
             [new("b", NodeKind.Member, true, "192.0.2.2", 7443), new("c", NodeKind.Member, true, "192.0.2.3", 7443)],
             []
-        );
+        )
+        {
+            RecordFormat = RecoveryFork.SinceFormat,
+        };
 
     internal string Location => _directory["vault"];
 

@@ -1,3 +1,4 @@
+using Holdfast.Cluster.Settings;
 using Holdfast.DisasterRecovery.Storage;
 
 namespace Holdfast.DisasterRecovery.Tests.Steps;
@@ -19,8 +20,37 @@ public sealed class StorageStepsTests(StepVault vault) : IClassFixture<StepVault
                 Assert.Equal(StandInFiles.ReadSecret(standIn.SecretFile), secret);
                 Assert.Equal(FakeCluster.Device, cluster.Declared.Replaces);
                 Assert.Equal(standIn.BackupJob, Assert.Single(cluster.ActiveJobs));
+                Assert.Equal("volume:db/data", Assert.Single(cluster.Forks[^1].Items));
+                Assert.Equal(vault.Image.Time, cluster.Forks[^1].Point);
             }
         );
+
+    [Fact]
+    public async Task A_recovery_that_is_resumed_after_its_role_has_run_records_no_fork()
+    {
+        List<string> warnings = [];
+        using var harness = new StepHarness(vault) { OnWarning = warnings.Add };
+        await harness.CrashAfterAsync(harness.Plans.ForStorage(), "switch");
+        harness.Cluster.Roles.Start("db");
+        harness.LetClusterRun();
+
+        await harness.RunAsync(harness.Plans.ForStorage());
+
+        Assert.Empty(harness.Cluster.Forks);
+        Assert.Contains("not recorded", Assert.Single(warnings));
+    }
+
+    [Fact]
+    public async Task A_recovery_warns_of_the_fork_that_the_cluster_forgets()
+    {
+        List<string> warnings = [];
+        using var harness = new StepHarness(vault) { OnWarning = warnings.Add };
+        harness.Cluster.Forks.AddRange(Enumerable.Repeat(new RecoveryFork(["host:a"], default), RecoveryFork.MostKept));
+
+        await harness.RunAsync(harness.Plans.ForStorage());
+
+        Assert.Contains("forgets", Assert.Single(warnings));
+    }
 
     [Fact]
     public async Task A_cancel_before_the_switch_keeps_the_declaration_and_resumes_the_backups()

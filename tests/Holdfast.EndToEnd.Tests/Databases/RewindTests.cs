@@ -31,9 +31,14 @@ public sealed class RewindTests(ThreeDatabaseNodes lab) : IClassFixture<ThreeDat
         Assert.Contains("target-too-early", await a.ShellAsync($"! {Rewind} --target-time 2001-01-01T00:00:00Z 2>&1"));
         var preview = await a.ShellAsync($"! {Rewind} --dry-run --target-time 2001-01-01T00:00:00Z 2>&1");
         Assert.Contains("target-too-early", preview);
+        Assert.Contains("does not cover the target yet", await RunAsync($"{Rewind} --dry-run --target-time {time}"));
+        await a.ShellAsync("mv /opt/beats/key /opt/beats/moved");
+        Assert.Contains("was not rewound", await a.ShellAsync($"! {Rewind} --dry-run --target-time {time} 2>&1"));
+        await a.ShellAsync("mv /opt/beats/moved /opt/beats/key");
         Assert.Equal(started, await database.SqlAsync("SELECT pg_postmaster_start_time()"));
 
         var output = await RunAsync($"{Rewind} --target-time {time}");
+        Assert.Matches(@"rewound to \w+/\w+, 20\d\d-", output);
         await database.SqlAsync("INSERT INTO days VALUES ('wed')");
         foreach (var host in lab.Cluster.Hosts)
             await database.UntilSqlAsync(Days, "mon wed", host);

@@ -16,4 +16,7 @@ internal enum Mistake
 
     /// <summary>A renamed policy gets new jobs, which leave its snapshots behind.</summary>
     RenameStartsNewHistory,
+
+    /// <summary>A recovery takes the newest snapshot, although an earlier recovery has rejected it.</summary>
+    RecoveryIgnoresForks,
 }

@@ -10,6 +10,7 @@ internal sealed record Scenario(bool StartsOnRelease, IReadOnlyList<Step> Steps)
     public const int Days = 365;
 
     private const int StepCount = 80;
+    private const int RecoveryCount = 8;
 
     // It leaves time for the faults to end, and then for a monthly backup.
     private const int QuietFrom = Days - 45;
@@ -27,7 +28,16 @@ internal sealed record Scenario(bool StartsOnRelease, IReadOnlyList<Step> Steps)
         }
 
         steps.Add(new(random.Next(20, 150), InstallationSteps.Upgrade, 0));
-        return new(random.OneIn(3), [.. steps.OrderBy(step => step.Day)]);
+        var startsOnRelease = random.OneIn(3);
+
+        // People rarely choose the right point at once, so recoveries come in series.
+        for (var (count, day) = (0, random.Next(QuietFrom)); count < RecoveryCount; count++)
+        {
+            day = random.OneIn(3) ? random.Next(QuietFrom) : Math.Min(day + random.Next(3), QuietFrom - 1);
+            steps.Add(new(day, RecoverySteps.Recover, random.Next()));
+        }
+
+        return new(startsOnRelease, [.. steps.OrderBy(step => step.Day)]);
     }
 
     public Outcome Play(Mistake mistake, int lastDay = Days)

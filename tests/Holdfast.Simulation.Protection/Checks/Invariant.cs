@@ -13,4 +13,5 @@ internal enum Invariant
     JobsMatchPolicies = 6,
     ResolvedIsGood = 7,
     LossIsReported = 8,
+    RecoveryReachesPoint = 9,
 }

@@ -27,6 +27,8 @@ internal sealed class Source(string name, SourceKind kind, string path)
     /// <summary>Gets or sets the first segment in a database's spool.</summary>
     public long Spooled { get; set; } = 1;
 
+    public Lineage Lineage { get; } = new();
+
     public DateTimeOffset UnreadableUntil { get; set; }
 
     public bool IsEncrypted { get; set; }

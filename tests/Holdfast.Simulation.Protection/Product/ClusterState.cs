@@ -4,6 +4,7 @@ using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Roles;
+using Holdfast.Cluster.Settings;
 using Holdfast.Configuration;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Simulation.Protection.Worlds;
@@ -91,6 +92,8 @@ internal sealed class ClusterState(World world)
         };
         Store([]);
     }
+
+    public void RecordFork(RecoveryFork fork) => View = View with { Settings = View.Settings!.WithForks([fork]) };
 
     public bool IsPaused(Job job) => View.Ledgers.ContainsKey(job.Role.Name);
 

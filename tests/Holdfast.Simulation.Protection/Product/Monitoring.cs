@@ -88,7 +88,7 @@ internal sealed class Monitoring(Site site)
 
     private (ClusterTopology, List<VaultJobFacts>, List<(Policy, CompiledPolicy)>) ReadDeclarations()
     {
-        var topology = Topologies.Of(_world, site.Cluster.Roles);
+        var topology = Topologies.Of(_world, site.Cluster);
         return (
             topology,
             [.. VaultJobFacts.Of(topology)],

@@ -129,7 +129,7 @@ internal sealed class PolicyService(Site site)
                     onlyIntact: true
                 );
             var plan = Compare(policy);
-            var created = plan.Missing.Select(job => CanFollow ? JobDigest.Declare(job) : job.Declaration);
+            var created = plan.Missing.Select(job => CanFollow ? job.DeclareWithDigest() : job.Declaration);
             _cluster.Apply(string.Join("\n---\n", created));
             _cluster.Write(plan.Updates);
             if (CanFollow)

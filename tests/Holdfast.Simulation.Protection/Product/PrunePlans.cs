@@ -39,6 +39,7 @@ internal sealed class PrunePlans(World world, Mistake mistake)
             Cluster = World.ClusterId,
             HasBackupJob = true,
             Claims = ClaimsFor(view, job),
+            Forks = view.Settings!.Forks,
             Properties = job.Resource.Properties,
         };
 

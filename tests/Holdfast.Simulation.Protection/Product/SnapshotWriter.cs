@@ -21,6 +21,7 @@ internal sealed class SnapshotWriter(World world)
     /// <summary>Reads a source. A base backup ends the log segment that it is in.</summary>
     public Backup Read(Source source, DateTimeOffset time)
     {
+        source.Lineage.AddState(world.Now);
         var segment = source.IsDatabase ? source.Segment++ : 0;
         return new(world.NewSnapshotId(), source, time) { FirstSegment = segment, LastSegment = segment };
     }
@@ -49,7 +50,7 @@ internal sealed class SnapshotWriter(World world)
             Hostname = host,
             Paths = backup.Source.IsDatabase ? [backup.IsLog ? "/wal" : "/data"] : backup.Paths,
             Tags = job is null ? [] : [.. ItemTags(job), ReservedTags.Run + job.Run],
-            Facts = job is null || backup.IsOfRelease ? facts : job.WithOrigin(facts),
+            Facts = job is null || backup.IsOfRelease ? facts : job.WithForks(job.WithOrigin(facts)),
         };
         var file = new SnapshotFile(backup, snapshot) { Written = world.Now };
         vault.Add(database is null ? WithChanges(vault, file) : file with { Entry = new(snapshot, database) });

@@ -9,9 +9,9 @@ namespace Holdfast.Simulation.Protection.Product;
 internal static class Topologies
 {
     /// <summary>Describes the node, the role with its disks, and the jobs.</summary>
-    public static ClusterTopology Of(World world, IReadOnlyList<RoleSpec> jobs)
+    public static ClusterTopology Of(World world, ClusterState state)
     {
-        RoleSpec[] roles = [new() { Name = new(world.Disks.Name) }, .. jobs];
+        RoleSpec[] roles = [new() { Name = new(world.Disks.Name) }, .. state.Roles];
         var cluster = new ClusterStatus
         {
             Name = "simulated",
@@ -44,6 +44,7 @@ internal static class Topologies
                 },
             ],
             Warnings = [],
+            Forks = state.View.Settings!.Forks,
         };
         return new(cluster, roles.ToDictionary(role => role.Name.Value));
     }

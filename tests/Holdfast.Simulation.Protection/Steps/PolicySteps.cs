@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Holdfast.Cluster.Roles;
 using Holdfast.Contracts.Jobs;
+using Holdfast.Contracts.Policies;
 using Holdfast.Management.Policies;
 using Holdfast.Simulation.Protection.Campaigns;
 using Holdfast.Simulation.Protection.Oracle;

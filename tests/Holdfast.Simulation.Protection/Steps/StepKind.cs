@@ -8,7 +8,7 @@ namespace Holdfast.Simulation.Protection.Steps;
 internal sealed record StepKind(string Name, int Weight, Func<Site, Random, PlannedStep?> Plan)
 {
     public static IReadOnlyList<StepKind> All { get; } =
-    [.. PolicySteps.All, .. HistorySteps.All, .. InstallationSteps.All, .. FaultSteps.All];
+    [.. PolicySteps.All, .. HistorySteps.All, .. InstallationSteps.All, .. FaultSteps.All, RecoverySteps.Recover];
 }
 
 internal sealed record PlannedStep(string Text, Action Perform);

@@ -22,5 +22,7 @@ internal sealed record SnapshotFile(Backup Backup, Snapshot Snapshot)
 
     public bool IsLive => TrashedUntil is null;
 
-    public bool IsSound => IsLive && !HasKnownDamage && Backup is { IsIncomplete: false, IsOfOtherCluster: false };
+    public bool IsComplete => IsLive && Backup is { IsIncomplete: false, IsOfOtherCluster: false };
+
+    public bool IsSound => IsComplete && !HasKnownDamage && !Backup.Source.Lineage.IsAbandoned(Backup.Time);
 }

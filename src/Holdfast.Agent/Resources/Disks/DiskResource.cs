@@ -103,8 +103,8 @@ internal sealed partial class DiskResource(ResourceContext context, string tag) 
             ? DiskClones.FindOwn(devices, context.Role.Name.Value, context.Warrant.Epoch)
                 ?? throw ResourceFailure.Of(
                     "disk-ambiguous",
-                    $"On node {context.Node}, {DiskClones.Describe(Device, devices)}, and their claims do not show "
-                        + "which one the role used last.",
+                    $"On node {context.Node}, {DiskClones.Describe(Device, devices)}, and Holdfast cannot tell "
+                        + "which of them has the role's current data.",
                     "Detach the clone, give it another UUID, or name the role's disk by a link in /dev/disk/by-id.")
             : null;
 

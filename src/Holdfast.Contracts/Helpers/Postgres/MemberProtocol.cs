@@ -11,10 +11,13 @@ public static class MemberHelpers
     public static HelperCall<MemberRequest, MemberAnswer> Step => new("member-step", MemberJson.Default);
 
     /// <summary>Gets the call that fills an empty data directory from a vault. It starts as root.</summary>
-    public static HelperCall<MemberSeedRequest, NoContent> Seed => new("member-seed", MemberJson.Default);
+    public static HelperCall<MemberSeedRequest, MemberSeedResult> Seed => new("member-seed", MemberJson.Default);
 }
 
 public sealed record MemberSeedRequest(VaultTarget Vault, MemberSeedOptions Options);
+
+/// <param name="ReachedPoint">Where the recovery ended, as the server reported it; null for a standby.</param>
+public sealed record MemberSeedResult(string? ReachedPoint = null);
 
 /// <param name="User">The account that owns the directory and does all work in it.</param>
 /// <param name="StandbyFrom">For a standby, the LSN from which its primary has WAL; null for a first primary.</param>
@@ -169,5 +172,6 @@ public sealed record MemberError(ErrorKind Kind, string Code, string Message, st
 [JsonSerializable(typeof(MemberRequest))]
 [JsonSerializable(typeof(MemberAnswer))]
 [JsonSerializable(typeof(MemberSeedRequest))]
+[JsonSerializable(typeof(MemberSeedResult))]
 [JsonSerializable(typeof(NoContent))]
 public sealed partial class MemberJson : JsonSerializerContext;

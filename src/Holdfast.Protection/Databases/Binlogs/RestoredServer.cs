@@ -152,7 +152,7 @@ internal sealed class RestoredServer(BinlogEngine engine, TemporaryServer server
             );
     }
 
-    public async Task DumpAsync(DatabaseDumpRequest request, CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<string>> DumpAsync(DatabaseDumpRequest request, CancellationToken cancellationToken)
     {
         if (!request.AsText)
             throw new HoldfastException(
@@ -163,12 +163,13 @@ internal sealed class RestoredServer(BinlogEngine engine, TemporaryServer server
             );
         var versioning = await client.QueryAsync(Versioning + SqlClient.Literal(request.Database), cancellationToken);
         var clocks = versioning.Where(row => request.Tables.Count == 0 || request.Tables.Contains(row[0])).ToList();
+        var byTransaction = clocks.Where(row => row[1] != "0").Select(row => row[0]).ToList();
         string[] arguments =
         [
             .. client.Login,
             .. engine.DumpOptions,
             // The program refuses a history that is kept by transaction ID.
-            .. clocks.Count > 0 && clocks.TrueForAll(row => row[1] == "0") ? ["--loose-dump-history"] : (string[])[],
+            .. clocks.Count > 0 && byTransaction.Count == 0 ? ["--loose-dump-history"] : (string[])[],
             "--single-transaction",
             "--triggers",
             "--hex-blob",
@@ -186,6 +187,14 @@ internal sealed class RestoredServer(BinlogEngine engine, TemporaryServer server
             "database.dump-failed",
             cancellationToken
         );
+        if (byTransaction.Count == 0)
+            return [];
+        return
+        [
+            $"The dump has only the current rows of {string.Join(", ", clocks.Select(row => row[0]))}, because "
+                + $"MariaDB cannot dump a history by transaction ID ({string.Join(", ", byTransaction)}). For the "
+                + "history, dump the other tables with --table, or use 'holdfast database restore'.",
+        ];
     }
 
     public async Task<IReadOnlyList<DatabaseCheck>> CheckAsync(CancellationToken cancellationToken)

@@ -45,8 +45,12 @@ internal sealed class PostgresTemporary : ITemporaryInstance
         throw instance.Failed([$"replay stopped at {instance._replayed}, but the WAL continues to {last}"]);
     }
 
-    public Task DumpAsync(DatabaseDumpRequest request, CancellationToken cancellationToken) =>
-        new PostgresDump(_options.Name, _programs, _owner, new PostgresAddress(_server.Folder, Port), _role).RunAsync(request, cancellationToken);
+    public async Task<IReadOnlyList<string>> DumpAsync(DatabaseDumpRequest request, CancellationToken cancellationToken)
+    {
+        var dump = new PostgresDump(_options.Name, _programs, _owner, new PostgresAddress(_server.Folder, Port), _role);
+        await dump.RunAsync(request, cancellationToken);
+        return [];
+    }
 
     public Task<IReadOnlyList<DatabaseCheck>> CheckAsync(CancellationToken cancellationToken) =>
         new PostgresChecks(_options.Name, _programs, _owner, new PostgresAddress(_server.Folder, Port), _role).RunAsync(cancellationToken);

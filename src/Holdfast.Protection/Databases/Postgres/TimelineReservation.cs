@@ -35,7 +35,7 @@ public sealed record TimelineReservation(uint Timeline, DateTimeOffset Time, IRe
             : null;
 
     /// <summary>The lowest timeline number above all that the snapshots hold or reserve.</summary>
-    internal static uint NextTimeline(IEnumerable<DatabaseSnapshot> chain) =>
+    public static uint NextTimeline(IEnumerable<DatabaseSnapshot> chain) =>
         1
         + chain
             .SelectMany(entry =>

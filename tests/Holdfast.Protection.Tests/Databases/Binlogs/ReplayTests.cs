@@ -180,6 +180,28 @@ public sealed class ReplayTests
         Assert.Equal("1,2", server.Ask($"{Orders} for system_time all"));
     }
 
+    [Fact, Slow]
+    public async Task A_dump_that_lacks_the_history_names_the_tables()
+    {
+        await using var lab = await BinlogLab.CreateAsync("mariadb");
+        var server = lab.StartShop();
+        server.Ask(
+            """
+            alter table shop.orders add system versioning;
+            create table shop.audit (id int, began bigint unsigned generated always as row start,
+                ended bigint unsigned generated always as row end, period for system_time (began, ended))
+                with system versioning
+            """
+        );
+        await lab.BackUpAsync(server);
+        DatabaseDumpRequest request = new("shop", $"{lab.Folder}/dump.sql");
+        var chain = await lab.ChainAsync();
+
+        var dumped = await lab.Rehearsal.DumpAsync(chain, RecoveryTarget.Immediate, null, request, lab.Folder, default);
+
+        Assert.Contains(dumped.Warnings, warning => warning.Contains("orders") && warning.Contains("ID (audit)"));
+    }
+
     [MySqlFact, Slow]
     public async Task A_read_only_MySQL_is_told_to_load_the_clone_plugin()
     {

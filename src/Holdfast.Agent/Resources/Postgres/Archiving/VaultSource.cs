@@ -19,7 +19,7 @@ internal sealed class VaultSource(ResourceContext context, PostgresSettings sett
     /// <param name="restore">The resource's <c>restore</c> map.</param>
     /// <param name="isInPlace">Whether it is to replace this role's own database.</param>
     /// <exception cref="HoldfastException"><c>resource.restore-failed</c></exception>
-    public Task RestoreAsync(
+    public Task<MemberSeedResult> RestoreAsync(
         IReadOnlyDictionary<string, string> restore,
         string directory,
         bool isInPlace,
@@ -55,7 +55,11 @@ internal sealed class VaultSource(ResourceContext context, PostgresSettings sett
         );
     }
 
-    private async Task RunAsync(VaultTarget vault, MemberSeedOptions options, CancellationToken cancellationToken)
+    private async Task<MemberSeedResult> RunAsync(
+        VaultTarget vault,
+        MemberSeedOptions options,
+        CancellationToken cancellationToken
+    )
     {
         HashSet<string> reported = []; // The wait for WAL repeats its warnings.
         var helper = new HelperClient(context.RunDirectory)
@@ -86,8 +90,8 @@ internal sealed class VaultSource(ResourceContext context, PostgresSettings sett
                     cancellationToken
                 )
                 .AsEffectOf("restore-failed", "The restore could not be started"));
-        if (outcome.Result is not null)
-            return;
+        if (outcome.Result is { } result)
+            return result;
 
         var cause = outcome.Error is { } error
             ? $"{error.Message} {error.Hint} [{error.Code}]"

@@ -16,6 +16,7 @@ internal sealed class Rewinder(ResourceContext context, LocalMember member, Prim
 
     private string? _accepted;
     private Task<CopyState>? _restore;
+    private string? _reached;
 
     /// <summary>On a serving primary, begins a requested restore and records its outcome.</summary>
     public async Task ServeAsync(MemberView view, CancellationToken cancellationToken)
@@ -67,6 +68,7 @@ internal sealed class Rewinder(ResourceContext context, LocalMember member, Prim
             {
                 Phase = RewindPhase.Switching,
                 Restored = _restore.Result,
+                ReachedPoint = view.Cluster.Settings?.Format >= RewindRecord.ReachedPointFormat ? _reached : null,
             }
             : rewind.Failed(_restore.Exception?.InnerException?.Message ?? "The restore was interrupted.");
     }
@@ -95,7 +97,7 @@ internal sealed class Rewinder(ResourceContext context, LocalMember member, Prim
             );
             await Task.WhenAny(restore);
             RequireActiveTerm();
-            await restore;
+            _reached = (await restore).ReachedPoint;
         }
     }
 

@@ -36,15 +36,16 @@ public sealed class MemberSeed(PostgresOptions options, DatabaseRestoreRequest r
     }
 
     /// <summary>Restores a first primary: recovers it on a private socket and shuts it down.</summary>
-    /// <returns>The warnings of the restore.</returns>
-    public async Task<IReadOnlyList<string>> RestorePrimaryAsync(CancellationToken cancellationToken)
+    /// <returns>The restore, with the point that the server reached.</returns>
+    public async Task<RestoredDatabase> RestorePrimaryAsync(CancellationToken cancellationToken)
     {
         await PlanAsync(cancellationToken);
         var engine = new PostgresEngine(options);
         var restored = await engine.RestoreAsync(request, cancellationToken);
         var auto = Path.Combine(_folder, "postgresql.auto.conf");
         var settings = ByteText.Decode(await File.ReadAllBytesAsync(auto, cancellationToken));
-        await (await engine.StartTemporaryAsync(restored, cancellationToken)).DisposeAsync();
+        await using (var server = await engine.StartTemporaryAsync(restored, cancellationToken))
+            restored = restored with { ReachedPoint = server.ReachedPoint };
         if (ControlHeader.TryRead(_folder) is not { IsShutDown: true })
         {
             throw new HoldfastException(
@@ -63,7 +64,7 @@ public sealed class MemberSeed(PostgresOptions options, DatabaseRestoreRequest r
         RestoreFiles.Write(auto, string.Join('\n', kept), FileOwner.Of(_folder));
         Directory.Delete(Path.Combine(_folder, WalStaging.Staged), recursive: true);
         await Tool.RunAsync("sync", ["-f", _folder], cancellationToken); // The temporary server runs without fsync.
-        return restored.Warnings;
+        return restored;
     }
 
     /// <summary>Whether a standby restored from the chain can continue by streaming from a position.</summary>

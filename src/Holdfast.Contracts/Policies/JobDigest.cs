@@ -2,15 +2,14 @@ using System.Collections.Immutable;
 using System.Security.Cryptography;
 using System.Text;
 using Holdfast.Cluster.Roles;
-using Holdfast.Contracts.Policies;
 
-namespace Holdfast.Management.Policies;
+namespace Holdfast.Contracts.Policies;
 
 /// <summary>
 /// Marks a job with a digest of what its policy wrote. A job that still matches it has not been edited, so the policy
 /// may update it without asking. Whether the job is stopped is no part of it (ADR 162). Pure.
 /// </summary>
-internal static class JobDigest
+public static class JobDigest
 {
     private const int Bytes = 8;
 
@@ -38,10 +37,6 @@ internal static class JobDigest
 
     public static RoleSpec Add(RoleSpec role) =>
         WithKeys(role, KeysOf(role).SetItem(PolicyJobKeys.Digest, PropertyValue.Of(Of(role))));
-
-    /// <summary>Returns a job's declaration with its digest.</summary>
-    public static string Declare(PolicyJob job) =>
-        $"{job.Declaration.TrimEnd('\n')}\n{PolicyJobKeys.Digest}: \"{Of(job.Role)}\"\n";
 
     /// <summary>Returns a job without the keys that only describe its state.</summary>
     public static RoleSpec Remove(RoleSpec role) =>
