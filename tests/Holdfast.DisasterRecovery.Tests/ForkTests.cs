@@ -86,6 +86,21 @@ public sealed class ForkTests
         Assert.Equal(["3", "1"], kept.Select(decision => decision.Point.Id));
     }
 
+    [Fact]
+    public void The_point_that_was_recovered_stays_when_the_data_is_encrypted_again()
+    {
+        RestorePoint[] points =
+        [
+            new("recovered", At(1), "job"),
+            new("rejected", At(2), "job") { IsAbandoned = true },
+            new("encrypted", At(4), "job") { Suspicion = new(At(2), "rejected") },
+        ];
+
+        var decisions = KeepPlanner.Decide(points, new() { Last = 1 }, At(9));
+
+        Assert.NotEmpty(decisions.Single(decision => decision.Point.Id == "recovered").Reasons);
+    }
+
     private static DateTimeOffset At(int hour) => Zero.AddHours(hour);
 
     private static Snapshot SnapshotAt(int hour) =>

@@ -42,6 +42,8 @@ public static class KeepPlanner
             yield return "legal hold";
     }
 
+    private static bool IsCurrent(RestorePoint point) => point is { IsSound: true, IsAbandoned: false };
+
     private static HashSet<Suspicion?> FindOpenChanges(List<RestorePoint> points)
     {
         var accepted = points.Max(point => point.AcceptedChange);
@@ -60,11 +62,7 @@ public static class KeepPlanner
         KeepAmong(point => !point.LacksData, "last complete snapshot", "among complete ones");
         KeepAmong(point => point.IsSound, "last undamaged snapshot", "among undamaged ones");
         if (points.Exists(point => point.IsAbandoned))
-            KeepAmong(
-                point => point is { IsSound: true, IsAbandoned: false },
-                "last snapshot before an abandoned branch",
-                "on the current branch"
-            );
+            KeepAmong(IsCurrent, "last snapshot before an abandoned branch", "on the current branch");
         foreach (var change in openChanges)
             KeepBefore(change!);
         if (
@@ -106,7 +104,8 @@ public static class KeepPlanner
         void KeepBefore(Suspicion change)
         {
             // Known damage only adds to what is kept, so that a copy or a listing, which lack it, never expect more.
-            foreach (var isGood in (Predicate<RestorePoint>[])[point => !point.LacksData, point => point.IsSound])
+            Predicate<RestorePoint>[] grades = [point => !point.LacksData, point => point.IsSound, IsCurrent];
+            foreach (var isGood in grades)
             {
                 bool IsUnmarked(RestorePoint point) => isGood(point) && !openChanges.Contains(point.Suspicion);
                 var oldest = points.FindLast(IsUnmarked);

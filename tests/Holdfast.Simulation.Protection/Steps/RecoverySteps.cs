@@ -41,6 +41,8 @@ internal static class RecoverySteps
             site.Cluster.RecordFork(new([.. items], file.Snapshot.Time) { At = world.Now });
             site.Monitoring.NoteChange();
             world.Disks.Lineage.GoBack(world.Now, file.Backup.Time);
+            foreach (var other in world.Locations.Values)
+                other.Expired.Clear(); // The rules now keep older backups in place of the abandoned ones.
             site.Runner.Run(job => backsUp && job.IsBackup && world.SourceIn(job.Item) == world.Disks);
         });
     }

@@ -22,7 +22,9 @@ internal sealed record SnapshotFile(Backup Backup, Snapshot Snapshot)
 
     public bool IsLive => TrashedUntil is null;
 
-    public bool IsComplete => IsLive && Backup is { IsIncomplete: false, IsOfOtherCluster: false };
+    public bool IsRepaired => HasKnownDamage && !Snapshot.IsDamaged;
+
+    public bool IsComplete => IsLive && !IsRepaired && Backup is { IsIncomplete: false, IsOfOtherCluster: false };
 
     public bool IsSound => IsComplete && !HasKnownDamage && !Backup.Source.Lineage.IsAbandoned(Backup.Time);
 }
