@@ -77,7 +77,7 @@ public sealed partial class RebuildTests
     {
         var first = new DatabasePromotion(Noon, PromotionKind.Initial, null, "x", timeline, lsn, 0, false);
 
-        Assert.Equal(differs, new PlannedPoint("42", 4, "0/3000000").FindDifference(id, first) is not null);
+        Assert.Equal(differs, new ExpectedPrimary("42", 4, "0/3000000").FindDifference(id, first) is not null);
     }
 
     [Theory]

@@ -9,7 +9,7 @@ internal sealed record DatabaseSource(Dictionary<string, string>? Restore, strin
 {
     public IReadOnlyList<RecoverySnapshot> Snapshots { get; init; } = [];
 
-    public PlannedPoint? Point { get; init; }
+    public ExpectedPrimary? Point { get; init; }
 
     public IReadOnlyList<string> Warnings { get; init; } = [];
 }

@@ -66,7 +66,7 @@ internal sealed class DatabaseSurvey(
             var plan = await PlanAsync(chain, request =>
                 new MemberSeed(new() { Name = role }, request).PlanAsync(cancellationToken)
             );
-            var source = Describe(role, plan) with { Point = PlannedPoint.Of(plan, chain) };
+            var source = Describe(role, plan) with { Point = ExpectedPrimary.Of(plan, chain) };
             return source with { Warnings = [.. selected.Warnings, .. source.Warnings] };
         }
         catch (HoldfastException error) when (error.Kind != ErrorKind.Unavailable)

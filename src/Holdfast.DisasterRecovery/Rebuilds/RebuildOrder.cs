@@ -38,7 +38,7 @@ internal sealed record RebuildOrder(
     public IReadOnlyList<string>? FirstBackups { get; init; }
 
     /// <summary>Gets the point of each replicated database, by its role.</summary>
-    public IReadOnlyDictionary<string, PlannedPoint>? Points { get; init; }
+    public IReadOnlyDictionary<string, ExpectedPrimary>? Points { get; init; }
 
     public static RebuildOrder Of(RecoveryPlan plan) =>
         VersionedJson.Read(

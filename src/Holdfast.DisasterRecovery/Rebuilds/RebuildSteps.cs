@@ -191,7 +191,7 @@ internal sealed class RebuildSteps(RebuildOrder order)
             role.Desired == DesiredState.Offline || RoleWatch.RequireNotFailed(role).Health is "healthy" or "degraded";
     }
 
-    private static void Compare(DisasterRecoveryContext context, PlannedPoint point, ReplicatedDatabase database)
+    private static void Compare(DisasterRecoveryContext context, ExpectedPrimary point, ReplicatedDatabase database)
     {
         if (database.Promotions is not [.., var first])
             context.Warn($"Database {database.Name} was stopped before it was restored. It is restored when it starts.");

@@ -8,9 +8,9 @@ namespace Holdfast.DisasterRecovery.Rebuilds;
 /// <remarks>The restore itself fails if PostgreSQL misses a target, or stops before the last WAL record.</remarks>
 /// <param name="Timeline">The first unused timeline. The restore begins it, and the first promotion another.</param>
 /// <param name="Lsn">A position that the replay passes.</param>
-internal sealed record PlannedPoint(string SystemId, uint Timeline, string Lsn)
+internal sealed record ExpectedPrimary(string SystemId, uint Timeline, string Lsn)
 {
-    public static PlannedPoint Of(PostgresRestorePlan plan, IEnumerable<DatabaseSnapshot> chain)
+    public static ExpectedPrimary Of(PostgresRestorePlan plan, IEnumerable<DatabaseSnapshot> chain)
     {
         // The last segment may hold only the rest of a record that was never completed.
         var bytes = plan.Base.SegmentBytes;
