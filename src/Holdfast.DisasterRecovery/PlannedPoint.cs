@@ -5,7 +5,7 @@ using Holdfast.DisasterRecovery.Rebuilds;
 
 namespace Holdfast.DisasterRecovery;
 
-/// <summary>The point that a standalone database must reach in a rebuild or a rewind. Journals store it. Pure.</summary>
+/// <summary>The point that a standalone database must reach in a recovery. Journals store it. Pure.</summary>
 /// <param name="Directory">Where its server will run.</param>
 /// <param name="Base">The ID of its base backup.</param>
 /// <param name="Time">Null for the end of its log.</param>
@@ -32,7 +32,7 @@ internal sealed record PlannedPoint(string Directory, string Base, DateTimeOffse
 
     public string CheckDescription() => $"Wait for the server of {Directory}, and compare its point with the plan";
 
-    /// <summary>The job that waits for the server. PostgreSQL replays its WAL only then, so it is checked again.</summary>
+    /// <summary>The job that waits for the server. It checks PostgreSQL, which replays its WAL only then.</summary>
     public DeclaredJob CheckJob(DeclaredJob restore, ReachedPoint reached, bool mayStayStopped)
     {
         List<string> command = [CommandJob.OwnProgram, "database", "await-start", Directory];
@@ -42,7 +42,11 @@ internal sealed record PlannedPoint(string Directory, string Base, DateTimeOffse
             command.Add($"--by={by.Value}");
         if (mayStayStopped)
             command.Add("--may-stay-stopped");
-        return ItemOrder.Declare(CheckNameOf(restore), new(CheckDescription(), new CommandJob(command)), restore.ServerRole);
+        return ItemOrder.Declare(
+            CheckNameOf(restore),
+            new(CheckDescription(), new CommandJob(command)),
+            restore.ServerRole
+        );
     }
 
     private string? FindDifference(ReachedPoint reached)

@@ -11,7 +11,10 @@ internal sealed class SelectingScenario(IDisasterScenario inner) : IDisasterScen
     public ScenarioInfo Info { get; } =
         inner.Info with
         {
-            Options = [.. inner.Info.Options.UnionBy([AsOfOption.Definition, RecoveryKeyOption.Definition], one => one.Name)],
+            Options =
+            [
+                .. inner.Info.Options.UnionBy([AsOfOption.Definition, RecoveryKeyOption.Definition], one => one.Name),
+            ],
         };
 
     public IReadOnlyList<string> Examples => inner.Examples;

@@ -5,7 +5,7 @@ namespace Holdfast.Protection.Databases;
 /// <summary>Replaces a data directory with one beside it, and keeps the former. It deletes nothing.</summary>
 public static class DataDirectorySwap
 {
-    /// <summary>After a link was moved, the new directory would be on another disk than the one that it replaces.</summary>
+    /// <summary>A directory in a link's place could be on another disk than the link's target.</summary>
     /// <exception cref="HoldfastException"><c>database.swap-refused</c></exception>
     public static void RequireMovable(string data)
     {

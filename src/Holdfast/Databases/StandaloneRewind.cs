@@ -10,7 +10,7 @@ using Holdfast.DisasterRecovery.Rewinds;
 
 namespace Holdfast.Cli.Databases;
 
-/// <summary><c>holdfast database rewind</c> for a database that is not replicated. It runs a recovery scenario.</summary>
+/// <summary><c>holdfast database rewind</c> for a standalone database. It runs a recovery scenario.</summary>
 internal static class StandaloneRewind
 {
     /// <returns>Null for a replicated role, and for a name that is neither a role nor in a job.</returns>

@@ -94,7 +94,7 @@ public sealed class CommandClassificationTests
     // Another program starts these, to carry out what was already requested.
     private const string Internal = """
         : agent completion-candidates helper image-helper man-pages management rehearsal volume-worker worker write-back
-        database: archive fetch member seed
+        database: archive await-start fetch member seed swap
         fleet: run serve
         recover: plan run-drill save-volume scenarios unfinished
         sync: lock-guard serve

@@ -1,6 +1,6 @@
 namespace Holdfast.Protection.Databases.Postgres;
 
-/// <summary>Where the new timeline of a restored server must begin, so that it has exactly the wanted commits.</summary>
+/// <summary>Where the new timeline of a restored server must begin, to have exactly the wanted commits.</summary>
 /// <param name="After">The position of the last commit that it must have.</param>
 /// <param name="By">The position of the first commit that it must not have; null if the WAL has none.</param>
 public sealed record Promotion(uint Timeline, Lsn After, Lsn? By)

@@ -25,7 +25,14 @@ public sealed class ConsoleRewindTests(PostgresLab lab) : IClassFixture<Postgres
         await window.PressAsync("Start recovery…");
         await window.Page.GetByRole(AriaRole.Dialog).GetByRole(AriaRole.Textbox).FillAsync("lab");
         await window.PressAsync("Start recovery");
-        await window.Page.WaitForURLAsync("**/operations/**");
+        try
+        {
+            await window.Page.WaitForURLAsync("**/operations/**");
+        }
+        catch (TimeoutException)
+        {
+            Assert.Fail($"The recovery did not start. {window.Page.Url}\n{await window.Page.InnerTextAsync("body")}");
+        }
 
         await lab.AwaitRecoveryJobAsync();
         Assert.Equal("1", await lab.RowsAsync());

@@ -10,7 +10,8 @@ public sealed class MariaDbLab : ShopLab
             mariadb-install-db {Options} --user=nobody --skip-test-db --skip-name-resolve
             cat >/srv/server <<'END'
             [ -e /srv/refused ] && [ -e {Data}/$(cat /srv/refused) ] && exit 1
-            exec /usr/sbin/mariadbd {Options} --socket={Data}/mariadb.sock --skip-networking --log-bin=binlog --sync-binlog=1
+            exec /usr/sbin/mariadbd {Options} --socket={Data}/mariadb.sock --skip-networking \
+              --log-bin=binlog --sync-binlog=1
             END
             """;
 
