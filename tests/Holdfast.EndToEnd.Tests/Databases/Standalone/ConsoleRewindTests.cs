@@ -25,14 +25,7 @@ public sealed class ConsoleRewindTests(PostgresLab lab) : IClassFixture<Postgres
         await window.PressAsync("Start recovery…");
         await window.Page.GetByRole(AriaRole.Dialog).GetByRole(AriaRole.Textbox).FillAsync("lab");
         await window.PressAsync("Start recovery");
-        try
-        {
-            await window.Page.WaitForURLAsync("**/operations/**");
-        }
-        catch (TimeoutException)
-        {
-            Assert.Fail($"The recovery did not start. {window.Page.Url}\n{await window.Page.InnerTextAsync("body")}");
-        }
+        await lab.UntilAsync(() => window.Page.Url.Contains("/operations/", StringComparison.Ordinal), "it starts");
 
         await lab.AwaitRecoveryJobAsync();
         Assert.Equal("1", await lab.RowsAsync());
