@@ -30,10 +30,11 @@ internal sealed class SelectingScenario(IDisasterScenario inner) : IDisasterScen
             context.RecoveryKeys
         );
 
-        // A repaired snapshot shares its original's lasting ID and consistency.
+        // A repaired snapshot shares its original's lasting ID and consistency. A VM in a snapshot has its own.
         var stored = (await context.SnapshotsAsync(cancellationToken)).ToLookup(one => one.LastingId);
         var used = plan.Snapshots.Select(one => (Planned: one, Stored: stored[one.Id].First())).ToList();
-        var live = used.GroupBy(one => one.Stored, one => one.Planned.Item)
+        var live = used.Where(one => one.Planned.Consistency is null or "live")
+            .GroupBy(one => one.Stored, one => one.Planned.Item)
             .Select(items => SnapshotSelector.ConsistencyWarning(items.Key, string.Join(", ", items)))
             .OfType<string>();
         string[] unused =
@@ -44,7 +45,7 @@ internal sealed class SelectingScenario(IDisasterScenario inner) : IDisasterScen
         {
             Snapshots =
             [
-                .. used.Select(one => one.Planned with { Consistency = one.Stored.Facts.Consistency.ToName() }),
+                .. used.Select(one => one.Planned with { Consistency = one.Planned.Consistency ?? one.Stored.Facts.Consistency.ToName() }),
             ],
             Warnings = [.. context.Manifests.Warnings, .. plan.Warnings, .. live, .. unused],
         };

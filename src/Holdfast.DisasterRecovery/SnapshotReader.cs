@@ -1,4 +1,5 @@
 using Holdfast.Protection.Restores;
+using Holdfast.Protection.VirtualMachines;
 using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Repository;
 using Holdfast.Vault.Snapshots;
@@ -17,15 +18,14 @@ internal sealed class SnapshotReader(VaultRepository vault)
 
     public long BytesRead => Interlocked.Read(ref _bytesRead);
 
-    /// <param name="path">A directory or an image in the snapshot.</param>
+    /// <param name="path">A directory, a file or an image in the snapshot.</param>
     /// <exception cref="HoldfastException">Code <see cref="DamagedCode"/>, or the vault's error if it is unavailable.</exception>
     public async Task ReadAsync(Snapshot snapshot, string path, CancellationToken cancellationToken)
     {
         try
         {
-            var root = await TreeRestore.FindAsync(vault, snapshot.Tree, path, cancellationToken);
             List<PackedBlob> blobs = [];
-            foreach (var blob in await TreeWalker.FindUsedAsync(vault, [root], cancellationToken))
+            foreach (var blob in await FindBlobsAsync(snapshot, path, cancellationToken))
             {
                 if (!vault.Index.TryFind(blob.Kind, blob.Id, out var packed))
                     throw new HoldfastException(ErrorKind.NotFound, "blob.missing", $"The index lacks blob {blob.Id}.");
@@ -49,6 +49,18 @@ internal sealed class SnapshotReader(VaultRepository vault)
                 error
             );
         }
+    }
+
+    private async Task<IEnumerable<(BlobKind Kind, BlobId Id)>> FindBlobsAsync(
+        Snapshot snapshot,
+        string path,
+        CancellationToken cancellationToken
+    )
+    {
+        if (await VmSnapshot.FindFileAsync(vault, snapshot, path, cancellationToken) is { } file)
+            return (file.Content ?? []).Distinct().Select(id => (BlobKind.Data, id));
+        var root = await TreeRestore.FindAsync(vault, snapshot.Tree, path, cancellationToken);
+        return (await TreeWalker.FindUsedAsync(vault, [root], cancellationToken)).Select(blob => (blob.Kind, blob.Id));
     }
 
     private ValueTask Count(PackedBlob blob, ReadOnlyMemory<byte> content)

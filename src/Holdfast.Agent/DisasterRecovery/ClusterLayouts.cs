@@ -3,6 +3,8 @@ using Holdfast.Agent.Resources.Disks;
 using Holdfast.Agent.Resources.Volumes;
 using Holdfast.Cluster.Data;
 using Holdfast.Cluster.Jobs;
+using Holdfast.Cluster.Migration;
+using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Roles;
@@ -33,6 +35,7 @@ internal static class ClusterLayouts
             ]
         )
         {
+            VirtualMachines = VirtualMachinesOf(view, nodes).ToList() is [_, ..] guests ? guests : null,
             Predecessors = view.Settings?.Predecessors ?? [],
             Forks = view.Settings?.Forks,
             Vaults =
@@ -48,12 +51,42 @@ internal static class ClusterLayouts
         };
     }
 
+    private static IEnumerable<NodeName> OwnersOf(RoleSpec role, List<NodeRecord> nodes) =>
+        role.PossibleOwners.IsEmpty
+            ? nodes.Where(node => node.Kind == NodeKind.Member).Select(node => node.Name)
+            : role.PossibleOwners;
+
+    private static IEnumerable<LayoutVm> VirtualMachinesOf(ClusterView view, List<NodeRecord> nodes)
+    {
+        var roles = view.Roles.Values.Select(role => role.Value).Where(role => !role.Deleting).ToList();
+        var sources = new Lazy<List<(string Job, string Path)>>(() =>
+            [
+                .. from role in roles
+                where role.Sync is null
+                from resource in role.Resources
+                where resource.Type == JobRoles.ResourceType
+                from path in (JobKinds.OptionsOf(role.Name.Value, resource) as BackupJob)?.DataPaths() ?? []
+                select (role.Name.Value, path),
+            ]
+        );
+        return from role in roles
+            from guest in role.Resources
+            where guest.Type == VirtualMachineRoles.ResourceType
+            let disks = guest.Phrases("disks").Select(Path.GetFullPath).ToList()
+            let backups = sources.Value.Where(source => disks.Exists(disk => RoleDisks.IsWithin(disk, source.Path)))
+            select new LayoutVm(
+                role.Name.Value,
+                guest.Name.Value,
+                disks,
+                guest.Text("uefi-variables") is { } variables ? Path.GetFullPath(variables) : null,
+                [.. OwnersOf(role, nodes).Select(node => node.Value)],
+                [.. backups.Select(source => source.Job).Distinct()]
+            );
+    }
+
     private static LayoutVolume Describe(ClusterView view, List<NodeRecord> nodes, RoleSpec role, ResourceSpec disk)
     {
         var owner = view.Placements.GetValueOrDefault(role.Name).Value?.Owner;
-        var owners = role.PossibleOwners.IsEmpty
-            ? nodes.Where(node => node.Kind == NodeKind.Member).Select(node => node.Name)
-            : role.PossibleOwners;
         var path = VolumeSettings.Find(role)?.Path ?? disk.Text("target") ?? "";
         var data = view.ExpectedData(role.Name, disk);
         return new(role.Name.Value, disk.Name.Value, disk.Text("device") ?? "", path.TrimEnd('/'))
@@ -65,7 +98,7 @@ internal static class ClusterLayouts
             Recoveries = role.Recoveries,
             ExpectedUuid = data is { Ids: [var uuid] } ? uuid : null,
             ForeignUuid = data?.ForeignId,
-            Owners = [.. owners.OrderBy(node => node != owner).Select(node => node.Value)],
+            Owners = [.. OwnersOf(role, nodes).OrderBy(node => node != owner).Select(node => node.Value)],
             Dependents = [.. view.DependentsOf(role.Name).Select(dependent => dependent.Name.Value)],
             BackupJobs = [.. BackupJobsOf(view, role, path, disk.Text("device"))],
         };

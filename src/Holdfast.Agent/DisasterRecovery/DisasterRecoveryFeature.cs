@@ -26,6 +26,7 @@ internal sealed class DisasterRecoveryFeature(
     PeerFeature peers
 ) : IAgentFeature
 {
+    private const string InspectPathsPath = "v1/peer/inspect-paths";
     private const int MostForkedItems = 1000;
     private const int LongestForkedItem = 260;
 
@@ -34,6 +35,14 @@ internal sealed class DisasterRecoveryFeature(
         routes.Map(DisasterRecoveryApi.GetLayout, _ => ClusterLayouts.Of(operations.Cluster.Situation().View));
         routes.Map(DisasterRecoveryApi.GetKeys, GetKeysAsync);
         routes.Map(DisasterRecoveryApi.InspectDisk, InspectDiskAsync);
+        routes.Map(DisasterRecoveryApi.InspectPaths, InspectPathsAsync);
+        routes.MapPeer($"POST /{InspectPathsPath}", () => DisasterRecoveryJson.Default.PathInspection, async http =>
+            await PathInspector.InspectAsync(
+                await NodeRoutes.ReadAsync<InspectPathsRequest>(http),
+                node.Time,
+                http.RequestAborted
+            )
+        );
         routes.Map(DisasterRecoveryApi.FindSnapshot, FindSnapshotAsync);
         routes.Map(DisasterRecoveryApi.Probe, ProbeAsync);
         routes.Map(DisasterRecoveryApi.RecordFork, RecordForkAsync);
@@ -58,6 +67,16 @@ internal sealed class DisasterRecoveryFeature(
         return peers.ClientFor(record) is { } peer
             ? peer.InspectDiskAsync(record, request, http.RequestAborted)
             : InspectHereAsync(http, request);
+    }
+
+    private async Task<PathInspection> InspectPathsAsync(HttpContext http, InspectPathsRequest request)
+    {
+        var (record, json) = (operations.Cluster.FindNode(http.Node()).Value, DisasterRecoveryJson.Default);
+        var stop = http.RequestAborted;
+        if (peers.ClientFor(record) is not { } peer)
+            return await PathInspector.InspectAsync(request, node.Time, stop);
+        var answer = await peer.PostForBytesAsync(record, InspectPathsPath, request, json.InspectPathsRequest, stop);
+        return JsonSerializer.Deserialize(answer, json.PathInspection)!;
     }
 
     private static WriteBackOrder Validate(WriteBackOrder? order) =>

@@ -10,7 +10,7 @@ using Holdfast.Contracts.Jobs;
 
 namespace Holdfast.Agent.Jobs;
 
-/// <summary>The VM roles that a node's backup workers are told of.</summary>
+/// <summary>The VM roles that a node's backup and verification workers are told of.</summary>
 internal static class AssignedVms
 {
     public static string SocketOf(JobFiles files) => files.SyncSocket("/vm-backup"); // No sync can have this name.
@@ -25,7 +25,7 @@ internal static class AssignedVms
             select (role.Value.Name, resource);
 
     public static ImmutableArray<AssignedVm> For(JobOptions? job, ClusterView? view, NodeName node, JobFiles files) =>
-        job is not BackupJob || view is null
+        job is not (BackupJob or ProofJob) || view is null
             ? []
             :
             [

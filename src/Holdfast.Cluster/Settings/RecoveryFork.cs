@@ -1,7 +1,9 @@
 namespace Holdfast.Cluster.Settings;
 
 /// <summary>The record that a recovery put the data of an earlier time into service (ADR 168).</summary>
-/// <param name="Items">Each is <c>host:NAME</c> or <c>volume:ROLE/RESOURCE</c>.</param>
+/// <param name="Items">
+/// Each is <c>host:NAME</c>, <c>volume:ROLE/RESOURCE</c>, or <c>vm:ROLE@</c> and one of those.
+/// </param>
 /// <param name="Point">The time of that data.</param>
 public sealed record RecoveryFork(IReadOnlyList<string> Items, DateTimeOffset Point)
 {

@@ -29,9 +29,17 @@ public sealed record ClusterLayout(
         init => field = value ?? [];
     } = [];
 
+    /// <summary>Gets the VM roles; null if there are none, and from an earlier release.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<LayoutVm>? VirtualMachines { get; init; }
+
     /// <summary>Gets the recoveries that went back to an earlier time.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<RecoveryFork>? Forks { get; init; }
+
+    /// <summary>Returns the volumes and VMs as <c>holdfast recover volume</c> names them.</summary>
+    public IEnumerable<string> RecoverableNames() =>
+        Volumes.Select(volume => volume.Id).Concat(VirtualMachines?.Select(vm => vm.Role) ?? []);
 }
 
 /// <param name="PasswordFile">A path on the nodes, or <c>sealed:ID</c>.</param>

@@ -39,6 +39,12 @@ public static class DisasterRecoveryApi
             IsAudited = false,
         };
 
+    public static Contract<InspectPathsRequest, PathInspection> InspectPaths =>
+        new(Node, "POST /nodes/{node}/inspect-paths", Reveals, [], "Reads the sizes and times of files on a node.")
+        {
+            IsAudited = false,
+        };
+
     public static Contract<FindSnapshotRequest, Done> FindSnapshot =>
         new(Node, "POST /nodes/{node}/find-snapshot", Reveals, [], "Checks that a node can read a snapshot.")
         {

@@ -12,6 +12,8 @@ namespace Holdfast.Contracts.DisasterRecovery;
 [JsonSerializable(typeof(ProbeRequest))]
 [JsonSerializable(typeof(ProbeResult))]
 [JsonSerializable(typeof(InspectDiskRequest))]
+[JsonSerializable(typeof(InspectPathsRequest))]
+[JsonSerializable(typeof(PathInspection))]
 [JsonSerializable(typeof(FindSnapshotRequest))]
 [JsonSerializable(typeof(PlannedRecovery))]
 [JsonSerializable(typeof(DisasterRecoveryStarted))]

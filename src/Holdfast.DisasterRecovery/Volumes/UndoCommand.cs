@@ -2,7 +2,7 @@ using Holdfast.Cluster.Roles;
 
 namespace Holdfast.DisasterRecovery.Volumes;
 
-/// <summary>The command that writes the safety copies of a hold back.</summary>
+/// <summary>The command that brings back what a recovery has saved.</summary>
 internal static class UndoCommand
 {
     /// <returns>Null if no disk was saved.</returns>
@@ -20,12 +20,19 @@ internal static class UndoCommand
             vault == context.VaultLocation ? context.VaultArguments()
             : nodesPassword is ['/', ..] ? ["--vault", vault, "--password-file", nodesPassword]
             : ["--vault", vault];
+        string[] mixed = allowMixedTimes ? ["--allow-mixed-times"] : [];
+        return Format(context, [role, "--snapshot", string.Join(',', ids), .. mixed], vaultOptions);
+    }
+
+    /// <param name="kept">The name of the recovery directory with the VM's former files.</param>
+    public static string OfVm(DisasterRecoveryContext context, string role, string kept) =>
+        Format(context, [role, "--undo", kept], context.VaultArguments());
+
+    private static string Format(DisasterRecoveryContext context, string[] choices, string[] vaultOptions)
+    {
         string[] words =
         [
-            role,
-            "--snapshot",
-            string.Join(',', ids),
-            .. allowMixedTimes ? (string[])["--allow-mixed-times"] : [],
+            .. choices,
             .. context.ClusterChoice is { } cluster ? (string[])["--cluster", cluster] : [],
             .. vaultOptions,
         ];

@@ -98,5 +98,6 @@ internal sealed record VolumeOptions(
     bool Overwrite = false,
     bool NoSafetyCopy = false,
     bool AllowMixedTimes = false,
-    bool OwnershipByName = false
+    bool OwnershipByName = false,
+    string? Undo = null
 );

@@ -13,13 +13,14 @@ internal sealed class VolumeScenario : IDisasterScenario
     public ScenarioInfo Info { get; } =
         new(
             Name,
-            "A shared volume is corrupted",
-            "Write a snapshot back to a role's disks or a cluster shared volume. The roles that use it stop first and start afterwards.",
+            "A shared volume is corrupted, or a single VM",
+            "Write a snapshot back to a role's disks, a cluster shared volume or one VM. The roles that use it stop "
+                + "first and start afterwards.",
             [
                 new(
                     "volume",
                     "Volume",
-                    "A role, for all of its disks from one run, or one disk as ROLE/RESOURCE.",
+                    "A role, for all of its disks from one run, one disk as ROLE/RESOURCE, or a VM role.",
                     "VOLUME"
                 )
                 {
@@ -59,6 +60,12 @@ internal sealed class VolumeScenario : IDisasterScenario
                     null
                 ),
                 SafetyCopyStep.SkipOption,
+                new(
+                    "undo",
+                    "Undo a VM's recovery",
+                    "Instead of a snapshot, put back the files that a VM's recovery kept under this name.",
+                    "NAME"
+                ),
             ]
         );
 
@@ -66,6 +73,7 @@ internal sealed class VolumeScenario : IDisasterScenario
     [
         "holdfast recover volume db --vault /srv/vault --dry-run",
         "holdfast recover volume db/disk --vault /srv/vault --snapshot 1a2b3c4d",
+        "holdfast recover volume shop-vm --vault /srv/vault --as-of 2026-11-21T13:05:00Z",
     ];
 
     public async Task<RecoveryPlan> PlanAsync(
@@ -80,7 +88,8 @@ internal sealed class VolumeScenario : IDisasterScenario
             options.GetValueOrDefault("filesystem"),
             options.ContainsKey("overwrite"),
             options.ContainsKey(SafetyCopyStep.SkipOption.Name),
-            options.ContainsKey("allow-mixed-times")
+            options.ContainsKey("allow-mixed-times"),
+            Undo: options.GetValueOrDefault("undo")
         );
         if (chosen.Device is { } device && !device.StartsWith('/'))
             throw new HoldfastException(
@@ -89,7 +98,16 @@ internal sealed class VolumeScenario : IDisasterScenario
                 $"device: is '{device}'; it must be an absolute path.",
                 "Prefer a link in /dev/disk/by-id."
             );
-        var facts = await VolumeSurvey.RunAsync(context, options["volume"], chosen, cancellationToken);
+        var name = options["volume"];
+        var cluster = await VolumeSurvey.ConnectAsync(context, cancellationToken);
+        var layout = await cluster.CallAsync(DisasterRecoveryApi.GetLayout, cancellationToken);
+        if (FindVm(layout, name) is { } vm)
+        {
+            VmPlanner.Validate(vm.Role, chosen, hasAsOf: context.AsOf is not null);
+            return VmPlanner.Plan(await new VmSurvey(context, cluster, cancellationToken).RunAsync(layout, vm, chosen));
+        }
+
+        var facts = await new VolumeSurvey(context, cluster, cancellationToken).GatherAsync(layout, name, chosen);
         return VolumeClosing.AddTo(RolePlanner.Plan(facts), facts);
     }
 
@@ -99,7 +117,10 @@ internal sealed class VolumeScenario : IDisasterScenario
         DisasterRecoveryContext context,
         RecoveryPlan plan,
         CancellationToken cancellationToken
-    ) => new VolumeSteps(plan).CancelAsync(context, cancellationToken);
+    ) =>
+        VmOrder.Of(plan) is { } vm
+            ? new VmSteps(plan, vm).CancelAsync(context, cancellationToken)
+            : new VolumeSteps(plan).CancelAsync(context, cancellationToken);
 
     public IEnumerable<string> RunbookSection(
         StoredManifest manifest,
@@ -118,6 +139,9 @@ internal sealed class VolumeScenario : IDisasterScenario
             "   an earlier snapshot with `--snapshot ID`.",
             "2. Run it without `--dry-run`, and confirm. If it is interrupted, run it again.",
             "3. Check the roles with `holdfast cluster status`.",
+            .. (manifest.Layout.VirtualMachines ?? []).Take(1).SelectMany(vm =>
+                (string[])["", $"To recover only one VM, name its role: `holdfast recover volume {vm.Role} {vault.OnNode}`"]
+            ),
             .. manifest.Layout.Volumes.SelectMany(volume =>
                 RunbookEntry(
                     volume,
@@ -128,6 +152,12 @@ internal sealed class VolumeScenario : IDisasterScenario
             ),
         ];
     }
+
+    // A role with disks of its own means those disks, as in earlier releases.
+    private static LayoutVm? FindVm(ClusterLayout layout, string name) =>
+        layout.Volumes.Any(volume => volume.Role == name)
+            ? null
+            : layout.VirtualMachines?.FirstOrDefault(vm => vm.Role == name);
 
     private static IEnumerable<string> RunbookEntry(
         LayoutVolume volume,

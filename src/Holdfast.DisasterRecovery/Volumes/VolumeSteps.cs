@@ -33,7 +33,7 @@ internal sealed class VolumeSteps(RecoveryPlan plan)
             var writes = Orders.Select(order => $"snapshot {order.Snapshot[..8]} to {order.Device}");
             steps.Add(new("write", $"Write {string.Join(", then ", writes)} and verify it", WriteAsync));
             var then = _staysStopped is null ? "start the roles that were running" : "leave it stopped";
-            steps.Add(new("start", $"Release {_role}, and {then}", StartAsync));
+            steps.Add(new(VolumeClosing.StartStepId, $"Release {_role}, and {then}", StartAsync));
             return steps;
         }
     }

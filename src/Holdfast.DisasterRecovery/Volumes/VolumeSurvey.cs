@@ -20,16 +20,12 @@ internal sealed class VolumeSurvey(
     private readonly Dictionary<string, JobVault?> _nodeVaults = [];
     private List<string> _owners = [];
 
-    public static async Task<RoleFacts> RunAsync(
+    private OwnerQueries Owners => new(context, cluster, _owners, cancellationToken);
+
+    public static async Task<IClusterClient> ConnectAsync(
         DisasterRecoveryContext context,
-        string name,
-        VolumeOptions options,
         CancellationToken cancellationToken
-    )
-    {
-        var cluster = await context.ConnectAsync(await FindClusterAsync(context, cancellationToken), cancellationToken);
-        return await new VolumeSurvey(context, cluster, cancellationToken).GatherAsync(name, options);
-    }
+    ) => await context.ConnectAsync(await FindClusterAsync(context, cancellationToken), cancellationToken);
 
     /// <summary>Finds one volume by <c>ROLE/RESOURCE</c>, or all disks of a role.</summary>
     /// <exception cref="HoldfastException">Code <c>volume.not-found</c>.</exception>
@@ -39,13 +35,13 @@ internal sealed class VolumeSurvey(
             : throw new HoldfastException(
                 ErrorKind.NotFound,
                 "volume.not-found",
-                $"Cluster {layout.Name} has no shared disk or volume '{name}'.",
-                NearestName.Of(name, layout.Volumes.Select(volume => volume.Id)) is { } nearest
+                $"Cluster {layout.Name} has no shared disk, volume or VM '{name}'.",
+                NearestName.Of(name, layout.RecoverableNames()) is { } nearest
                     ? $"Did you mean '{nearest}'?"
                     : "List them with 'holdfast volumes'. For another cluster, add --cluster."
             );
 
-    // A machine whose own cluster has shared disks means that cluster, so a typing error never reaches another.
+    // A machine whose own cluster has shared disks or VMs means that cluster, so a typing error never reaches another.
     private static async Task<string> FindClusterAsync(
         DisasterRecoveryContext context,
         CancellationToken cancellationToken
@@ -54,7 +50,7 @@ internal sealed class VolumeSurvey(
         var (local, choice) = (await context.FindLocalLayoutAsync(cancellationToken), context.ClusterChoice);
         if (
             local is not null
-            && (choice is null ? local.Volumes.Count > 0 : choice == local.Name || choice == local.Id)
+            && (choice is null ? local.Volumes.Count > 0 || local.VirtualMachines is [_, ..] : choice == local.Name || choice == local.Id)
         )
             return local.Id;
         return await context.Manifests.FindClusterAsync(choice, context.Time.GetUtcNow(), cancellationToken)
@@ -62,11 +58,12 @@ internal sealed class VolumeSurvey(
             ?? throw Manifests.ManifestStore.NotFound(choice);
     }
 
-    private async Task<RoleFacts> GatherAsync(string name, VolumeOptions options)
+    public async Task<RoleFacts> GatherAsync(ClusterLayout layout, string name, VolumeOptions options)
     {
-        var layout = await cluster.CallAsync(DisasterRecoveryApi.GetLayout, cancellationToken);
         var status = await cluster.CallAsync(ClusterApi.Get, cancellationToken);
         var volumes = Find(layout, name);
+        if (options.Undo is not null)
+            throw ScenarioErrors.InvalidOption("undo", "applies only to VMs. Name a safety copy with --snapshot.");
         if (volumes.Count > 1 && options.Device is not null)
             throw ScenarioErrors.InvalidOption(
                 "device",
@@ -151,7 +148,7 @@ internal sealed class VolumeSurvey(
     }
 
     private Task<List<(string Node, DiskFacts Disk)>> InspectAsync(string device, List<string> problems) =>
-        AskOwnersAsync(
+        Owners.AskAsync(
             node =>
                 cluster.CallAsync(
                     DisasterRecoveryApi.InspectDisk.At(node),
@@ -161,63 +158,15 @@ internal sealed class VolumeSurvey(
             problems
         );
 
-    /// <summary>The nodes may know the vault under another location or password file, so those of their current and recorded jobs are tried too.</summary>
     private async Task<JobVault?> FindNodeVaultAsync(ClusterLayout layout, ClusterLayout? recorded, Snapshot snapshot)
     {
-        JobVault[] given = context.PasswordFile is { } file ? [new(context.VaultLocation, file)] : [];
-
         // A confirmed plan needs only one owner that still reads the snapshot, and this job has just read it on one.
         if (
-            given is [var opened]
+            context is { PasswordFile: { } file, ConfirmedOn: { } self }
             && cluster == context.LocalAgent
-            && context.ConfirmedOn is { } self
             && _owners.Contains(self)
         )
-            return opened;
-
-        var ofJobs = layout
-            .Vaults.Concat(recorded?.Vaults ?? [])
-            .Select(vault => new JobVault(vault.Location, vault.PasswordFile));
-        List<string> failures = [];
-        foreach (var vault in given.Union(ofJobs.OrderBy(vault => vault.Location != context.VaultLocation)))
-        {
-            List<string> problems = [];
-            var request = new FindSnapshotRequest(vault.Location, vault.PasswordFile, snapshot.Id);
-            var able = await AskOwnersAsync(
-                node => cluster.CallAsync(DisasterRecoveryApi.FindSnapshot.At(node), request, cancellationToken),
-                problems
-            );
-            if (able.Count > 0)
-            {
-                _problems.AddRange(problems);
-                return vault;
-            }
-
-            failures.AddRange(problems.Take(1));
-        }
-
-        _problems.AddRange(failures);
-        return null;
-    }
-
-    private async Task<List<(string Node, T Answer)>> AskOwnersAsync<T>(
-        Func<string, Task<T>> ask,
-        List<string> problems
-    )
-    {
-        List<(string, T)> answers = [];
-        foreach (var (node, call) in _owners.Select(node => (node, ask(node))).ToList())
-        {
-            try
-            {
-                answers.Add((node, await call));
-            }
-            catch (HoldfastException error) when (error.Kind != ErrorKind.Forbidden || error.Code != "access.denied")
-            {
-                problems.Add($"Node {node}: {error.Message}");
-            }
-        }
-
-        return answers;
+            return new(context.VaultLocation, file);
+        return (await Owners.FindVaultAsync(layout.Vaults.Concat(recorded?.Vaults ?? []), snapshot, _problems)).Vault;
     }
 }

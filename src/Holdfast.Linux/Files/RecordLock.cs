@@ -3,7 +3,7 @@ using Holdfast.Linux.Native;
 
 namespace Holdfast.Linux.Files;
 
-/// <summary>Detects other processes' record locks (fcntl(2)), and takes read locks beside them.</summary>
+/// <summary>Detects other processes' record locks (fcntl(2)), and takes locks beside them.</summary>
 public static class RecordLock
 {
     internal const short ReadLock = 0;
@@ -20,15 +20,13 @@ public static class RecordLock
 
     /// <summary>Takes a read lock, unless a writer has the range. Closing another descriptor keeps it.</summary>
     /// <exception cref="IOException">The file cannot be locked at all.</exception>
-    public static unsafe bool TryShare(int descriptor, long start, long length)
-    {
-        var range = new LockRange(ReadLock, Whence: 0, start, length, Process: 0);
-        if (LibC.fcntl_lock(descriptor, SetOpenFileLock, &range) == 0)
-            return true;
-        return Marshal.GetLastPInvokeError() is Errno.WouldBlock or Errno.AccessDenied
-            ? false
-            : throw new IOException($"fcntl: {Marshal.GetLastPInvokeErrorMessage()}");
-    }
+    public static bool TryShare(int descriptor, long start, long length) =>
+        TrySet(descriptor, new(ReadLock, Whence: 0, start, length, Process: 0));
+
+    /// <summary>Takes a write lock on the whole file, unless any part is locked. It must be open for writing.</summary>
+    /// <exception cref="IOException">The file cannot be locked at all.</exception>
+    public static bool TryExclude(int descriptor) =>
+        TrySet(descriptor, new(WriteLock, Whence: 0, Start: 0, Length: 0, Process: 0));
 
     public static unsafe void Release(int descriptor, long start, long length)
     {
@@ -41,6 +39,15 @@ public static class RecordLock
     {
         var range = new LockRange(WriteLock, Whence: 0, start, length, Process: 0);
         return LibC.fcntl_lock(descriptor, GetOpenFileLock, &range) == 0 && range.Type != Unlocked ? range : null;
+    }
+
+    private static unsafe bool TrySet(int descriptor, LockRange range)
+    {
+        if (LibC.fcntl_lock(descriptor, SetOpenFileLock, &range) == 0)
+            return true;
+        return Marshal.GetLastPInvokeError() is Errno.WouldBlock or Errno.AccessDenied
+            ? false
+            : throw new IOException($"fcntl: {Marshal.GetLastPInvokeErrorMessage()}");
     }
 
     /// <summary><c>struct flock</c>.</summary>

@@ -14,6 +14,8 @@ namespace Holdfast.Management.Coverage;
 /// <summary>Finds each item's usable restore points and its gaps (ADR 101 and 147). Pure.</summary>
 internal sealed class CoverageRules
 {
+    private const string Abandoned = "is later than the point to which a recovery went back";
+
     private readonly CoverageInput _input;
     private readonly Eligibility _eligibility;
     private readonly StorageLocator _locator;
@@ -179,7 +181,18 @@ internal sealed class CoverageRules
     }
 
     private List<Source> SourcesOf(DataItem item) =>
-        [.. _sources.Near(item).Where(source => item.Class.Holds(source.Series.Content, item))];
+        [
+            .. from source in _sources.Near(item)
+            where item.Class.Holds(source.Series.Content, item)
+            select item is { Kind: ItemKinds.VirtualMachine, Role: { } vm } ? OnBranchOf(vm, source) : source,
+        ];
+
+    /// <summary>A VM can go back without the other data in its snapshots.</summary>
+    private Source OnBranchOf(string vm, Source source)
+    {
+        var keys = _eligibility.Forks.KeysOfVm(vm).Concat(ForkKeysOf(source.Series.Content)).ToList();
+        return source with { Usable = source.Usable.FindAll(one => !_eligibility.Forks.Abandons(keys, one.Time)) };
+    }
 
     private CoverageItem Evaluate(DataItem item)
     {
@@ -356,7 +369,7 @@ internal sealed class CoverageRules
             .SelectMany(source => source.Series.Snapshots, (source, snapshot) => (source, snapshot))
             .MaxBy(one => one.snapshot.Time);
         return $"Its newest snapshot, {newest.Id[..Math.Min(8, newest.Id.Length)]} in vault {source.Vault.Name}, "
-            + $"{WhyUnusable(source.Series, newest) ?? WhyUnusable(source, item)}.";
+            + $"{WhyUnusable(source.Series, newest) ?? WhyUnusable(source, item) ?? Abandoned}.";
     }
 
     /// <summary>Why no snapshot of a series is usable.</summary>
@@ -378,7 +391,7 @@ internal sealed class CoverageRules
             var all when all.HasFlag(Objection.InFuture) => "is dated in the future",
             var all when all.HasFlag(Objection.OtherCluster) => "belongs to another cluster",
             var all when all.HasFlag(Objection.SafetyCopy) => "is a safety copy",
-            var all when all.HasFlag(Objection.Abandoned) => "is later than the point to which a recovery went back",
+            var all when all.HasFlag(Objection.Abandoned) => Abandoned,
             _ => series.Content.Facts.Repaired ? "lost data and was repaired" : "is incomplete",
         };
 

@@ -62,7 +62,7 @@ internal sealed class DisasterRecoveryService(
     private static ScenarioOption Suggest(ScenarioOption option, ClusterLayout layout) =>
         option.Placeholder switch
         {
-            "VOLUME" => option with { Suggestions = [.. layout.Volumes.Select(volume => volume.Id)] },
+            "VOLUME" => option with { Suggestions = [.. layout.RecoverableNames()] },
             "NODE" => option with { Suggestions = [.. layout.Nodes.Select(node => node.Name)] },
             _ => option,
         };

@@ -1,4 +1,6 @@
+using Holdfast.Cluster.Migration;
 using Holdfast.Cluster.Roles;
+using Holdfast.Configuration;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Policies;
 using Holdfast.Management.Policies.Kinds;
@@ -41,6 +43,31 @@ internal static class PolicyBoot
         if (policy.Verification.ProofWhen is null)
             report("verification.proofWhen", "is required when boot verification is on.");
         if (!kinds.Any(kind => kind.CanBoot))
-            report("verification.boot", "applies only to images and machines, and the policy has none.");
+            report(
+                "verification.boot",
+                "applies only to images and machines, and the policy has none. Boot VM roles with 'holdfast vm verify'."
+            );
     }
+
+    /// <summary>Returns a warning for each VM role whose disks the policy backs up, and which it does not boot.</summary>
+    public static IEnumerable<PolicyProblem> FindUnbootedVms(
+        Policy policy,
+        IReadOnlyCollection<ProtectedThing> items,
+        IEnumerable<RoleSpec> roles
+    ) =>
+        from role in policy.Verification.Boot == true ? roles : []
+        from guest in role.Resources
+        where guest.Type == VirtualMachineRoles.ResourceType
+        let disks = guest.Phrases("disks").Select(Path.GetFullPath).ToList()
+        where !items.Any(item => item.Class.CanBoot && item.Paths.Contains(disks[0]))
+        from holder in items.Where(item => disks.Exists(disk => MayHold(item, disk))).Take(1)
+        select new PolicyProblem(
+            "verification.boot",
+            $"does not boot VM {role.Name}, because a test restore of {holder.Key} treats its disks as files. "
+                + $"Boot it with 'holdfast vm verify SNAPSHOT:{role.Name}'."
+        );
+
+    // A node's root file system is above every path, but holds no shared storage.
+    private static bool MayHold(ProtectedThing item, string disk) =>
+        item.Paths.Any(path => disk == path || disk.StartsWith($"{path}/", StringComparison.Ordinal));
 }

@@ -43,13 +43,17 @@ internal sealed class PolicyPlanner(
         var after = ClaimChanges.After(batch, roles).ToList();
         return batch with
         {
-            Previews = [.. batch.Previews.Zip(all, (one, policy) => Review(one, policy, roles, after))],
+            Previews =
+            [
+                .. batch.Previews.Select((one, index) => Review(one, policies[index], all[index], roles, after)),
+            ],
         };
     }
 
-    /// <summary>Adds what follows from the jobs that exist already.</summary>
+    /// <summary>Adds what follows from the jobs and roles that exist already.</summary>
     private PolicyPreview Review(
         PolicyPreview preview,
+        Policy declared,
         CompiledPolicy policy,
         IReadOnlyList<RoleSpec> before,
         List<RoleSpec> after
@@ -77,6 +81,7 @@ internal sealed class PolicyPlanner(
                 .. preview.Warnings,
                 .. spools[false],
                 .. edited,
+                .. PolicyBoot.FindUnbootedVms(declared, policy.Things, before),
                 .. shared.Select(text => new PolicyProblem("things", text)),
             ],
         };

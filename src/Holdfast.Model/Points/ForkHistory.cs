@@ -13,11 +13,22 @@ public sealed class ForkHistory(IEnumerable<Fork> forks)
     /// <param name="id"><c>ROLE/RESOURCE</c></param>
     public static string KeyOfVolume(string id) => $"volume:{id}";
 
+    /// <summary>The key of one VM, which goes back without the rest of what its snapshots hold (ADR 170).</summary>
+    /// <param name="container">The key of a volume or host whose snapshots hold the VM's files.</param>
+    public static string KeyOfVm(string role, string container) => $"vm:{role}@{container}";
+
     /// <summary>The keys of a snapshot that has data from some volumes.</summary>
     public static IEnumerable<string> KeysOf(string host, IEnumerable<string> volumes) =>
         volumes.Select(KeyOfVolume).Prepend(KeyOfHost(host));
 
     public ForkHistory With(IEnumerable<Fork> more) => new(_byItem.SelectMany(same => same).Concat(more));
+
+    /// <summary>Returns the keys under which a VM has forks.</summary>
+    public IEnumerable<string> KeysOfVm(string role) => Vms().Where(vm => vm.Role == role).Select(vm => vm.Key);
+
+    /// <summary>Returns the VMs that have forks of their own within some items.</summary>
+    public IEnumerable<(string Role, string Key)> VmsIn(IEnumerable<string> containers) =>
+        Vms().Where(vm => containers.Contains(vm.Container)).Select(vm => (vm.Role, vm.Key));
 
     /// <summary>Returns the forks of some items, the newest first.</summary>
     public IEnumerable<Fork> Of(IEnumerable<string> items) =>
@@ -40,4 +51,10 @@ public sealed class ForkHistory(IEnumerable<Fork> forks)
 
         return false;
     }
+
+    private IEnumerable<(string Role, string Container, string Key)> Vms() =>
+        from key in _byItem.Select(same => same.Key)
+        where key.StartsWith("vm:", StringComparison.Ordinal)
+        let parts = key["vm:".Length..].Split('@', 2)
+        select (parts[0], parts[^1], key);
 }

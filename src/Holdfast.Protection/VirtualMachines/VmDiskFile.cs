@@ -79,6 +79,10 @@ public static class VmDiskFile
         }
     }
 
+    /// <summary>Whether a blob is one of the runs of zeros into which backups cut a hole.</summary>
+    public static bool IsHole(BlobId id, int length) =>
+        int.IsPow2(length) && length <= ZeroBlobs.LongRun && id == ZeroBlobs.IdOf(length);
+
     private static int[] ZeroLengths(VmDiskRecord disk) =>
         [ZeroBlobs.LongRun, disk.BlobSize, disk.LengthOfBlob(disk.Blobs - 1)];
 

@@ -1,5 +1,6 @@
 using Holdfast.Protection.Images;
 using Holdfast.Vault.Blobs;
+using Holdfast.Vault.Browsing;
 using Holdfast.Vault.Snapshots;
 using Holdfast.Vault.Trees;
 
@@ -55,6 +56,25 @@ public static class VmSnapshot
                 await VmDiskFile.LoadAsync(source, snapshot.Tree, disk, cancellationToken)
             )
             : null;
+
+    /// <summary>Returns null unless the snapshot has a regular file at this path.</summary>
+    public static async Task<Node?> FindFileAsync(
+        IBlobSource source,
+        Snapshot snapshot,
+        string path,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
+            var node = await TreePath.FindAsync(source, snapshot.Tree, path, cancellationToken);
+            return node is { Type: NodeType.File, IsUnreadable: false } ? node : null;
+        }
+        catch (HoldfastException error) when (error.Code == "snapshot.path-missing")
+        {
+            return null;
+        }
+    }
 
     private static HoldfastException Choose(Snapshot snapshot)
     {

@@ -9,6 +9,9 @@ public sealed record SnapshotSelector(DateTimeOffset Now) : Eligibility(Now)
     /// <summary>Gets the only volume that is wanted from a snapshot. The forks of its others do not count.</summary>
     public string? Volume { get; init; }
 
+    /// <summary>Gets the keys of the only VM that is wanted from a snapshot, and of its volumes.</summary>
+    public IReadOnlyList<string>? VmKeys { get; init; }
+
     /// <summary>The keys under which the forks of a snapshot's data are recorded.</summary>
     public static IEnumerable<string> ForkKeysOf(string host, SnapshotFacts facts) =>
         ForkHistory.KeysOf(host, facts.Volumes.Concat(facts.FileSystems.Select(one => one.Volume)));
@@ -37,7 +40,8 @@ public sealed record SnapshotSelector(DateTimeOffset Now) : Eligibility(Now)
 
     public bool IsAbandoned(Snapshot snapshot)
     {
-        var items = Volume is null ? ForkKeysOf(snapshot.Hostname, snapshot.Facts) : [ForkHistory.KeyOfVolume(Volume)];
+        var items = VmKeys?.Append(ForkHistory.KeyOfHost(snapshot.Hostname))
+            ?? (Volume is null ? ForkKeysOf(snapshot.Hostname, snapshot.Facts) : [ForkHistory.KeyOfVolume(Volume)]);
         return !snapshot.Facts.IsSafetyCopy && CheckBranch(snapshot.Time, items) != Objection.None;
     }
 
@@ -107,8 +111,24 @@ public sealed record SnapshotSelector(DateTimeOffset Now) : Eligibility(Now)
         Check(one.Time, one.Facts.Cluster, one.DeleteAfter() is not null, one.Facts.IsSafetyCopy, LacksData(one))
         | (IsAbandoned(one) ? Objection.Abandoned : Objection.None);
 
+    /// <summary>The VMs whose state in a snapshot a recovery has rejected, while its other data is current.</summary>
+    private IEnumerable<string> AbandonedVms(Snapshot snapshot)
+    {
+        if (VmKeys is not null || snapshot.Facts.IsSafetyCopy || IsAbandoned(snapshot))
+            return [];
+        var volumes = snapshot.Facts.Volumes.Where(volume => Volume is null || volume == Volume);
+        var containers = ForkHistory.KeysOf(snapshot.Hostname, volumes).ToList();
+        return from vm in Forks.VmsIn(containers)
+            group vm.Key by vm.Role into keys
+            where Forks.Abandons(keys.Concat(containers), snapshot.Time, AsOf)
+            select keys.Key;
+    }
+
     private IEnumerable<string> Doubts(Snapshot snapshot, string item)
     {
+        foreach (var vm in AbandonedVms(snapshot))
+            yield return $"Snapshot {snapshot.ShortId} of {item} holds a state of VM {vm} that a recovery has "
+                + $"rejected. Afterwards, run 'holdfast recover volume {vm}' with --as-of to take that VM back again.";
         if (Cluster is not null && snapshot.Facts.Cluster is null)
             yield return $"Snapshot {snapshot.ShortId} of {item} names no cluster. It was made on "
                 + $"{snapshot.Facts.Node ?? snapshot.Hostname}; if several clusters use this vault, check that it is the right one.";

@@ -41,6 +41,8 @@ internal static class SnapshotOrigin
             return facts;
         var host = (job.Properties.GetValueOrDefault("host") ?? job.Properties.GetValueOrDefault("database"))?.Text;
         var items = SnapshotSelector.ForkKeysOf(host ?? job.Job, facts);
-        return facts with { Forks = [.. job.Forks.ToHistory().Of(items).Take(MostRepeated)] };
+        var history = job.Forks.ToHistory();
+        var ofVms = history.Of(history.VmsIn(items).Select(vm => vm.Key));
+        return facts with { Forks = [.. history.Of(items).Take(MostRepeated), .. ofVms.Take(MostRepeated)] };
     }
 }

@@ -27,6 +27,7 @@ internal static class RecoverCommands
         group.Add(Cancel());
         group.Add(ReleaseCommand.Create());
         group.Add(StandInBackupCommand.Create());
+        group.Add(VmFilesCommand.Create());
         group.Add(DrillCommand.Create());
         group.Add(ConsoleQueries.Scenarios());
         group.Add(ConsoleQueries.Plan());

@@ -288,6 +288,20 @@ public sealed class RestorePointTests
     }
 
     [Fact]
+    public void A_snapshot_that_the_recovery_of_a_vm_rejected_counts_only_for_its_volume()
+    {
+        _world.Resource("shop", "guest", "virtual-machine", "disks=/srv/shop/a.raw");
+        _world.Snapshot(new() { Consistency = "crash", Volumes = ["shop/data"] }, hoursAgo: 5);
+        _world.Snapshot(new() { Consistency = "crash", Volumes = ["shop/data"] }, hoursAgo: 2);
+        var now = CoverageWorld.Now;
+
+        _world.Forks.Add(new(["vm:shop@volume:shop/data"], now.AddHours(-5)) { At = now.AddHours(-1) });
+
+        Assert.Equal(now.AddHours(-5), Assert.Single(_world["vm:shop"].Copies).Time);
+        Assert.Equal(now.AddHours(-2), Assert.Single(_world[Disk].Copies).Time);
+    }
+
+    [Fact]
     public void A_vm_that_qemu_captured_counts_beside_live_files_only_with_all_its_disks()
     {
         _world.Resource("shop", "guest", "virtual-machine", "disks=[/srv/shop/a.raw,/srv/shop/b.raw]");

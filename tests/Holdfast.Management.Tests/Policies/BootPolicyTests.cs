@@ -1,5 +1,6 @@
 using Holdfast.Contracts.Jobs;
 using Holdfast.Management.Policies;
+using Holdfast.Model.Items;
 
 namespace Holdfast.Management.Tests.Policies;
 
@@ -31,6 +32,25 @@ public sealed class BootPolicyTests
                 .Select(job => JobKinds.OptionsOf(job.Name, job.Role.Resources.Single()))
                 .Select(options => Assert.IsType<ProofJob>(options).Boot)
         );
+    }
+
+    [Fact]
+    public void The_preview_names_each_VM_that_is_backed_up_but_not_booted()
+    {
+        const string Guests = """
+            roles:
+              shop: { resources: { guest: { type: virtual-machine, disks: /srv/data/shop.raw } } }
+              imaged: { resources: { guest: { type: virtual-machine, disks: /srv/vm.img } } }
+              other: { resources: { guest: { type: virtual-machine, disks: /srv/database/other.raw } } }
+            """;
+        var yaml = (Header + Items + Verify + "boot: on }").Replace("[main]", "[office]", StringComparison.Ordinal);
+        var roles = PolicySamples.Schema.Read(Guests, "vms.yaml", null).Roles;
+        var planner = new PolicyPlanner([], [PolicySamples.Office], PolicySamples.Inventory, PolicySamples.Schema, true, true);
+
+        var batch = planner.Plan([.. PolicyText.Read(yaml, "p.yaml").Policies], ItemHistories.Empty, [.. roles]);
+
+        var warning = Assert.Single(batch.Previews[0].Warnings, one => one.Field == "verification.boot");
+        Assert.Contains("does not boot VM shop", warning.Message, StringComparison.Ordinal);
     }
 
     [Theory]

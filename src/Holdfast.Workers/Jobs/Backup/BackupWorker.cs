@@ -38,6 +38,7 @@ internal sealed class BackupWorker(TimeProvider time) : SnapshotWorker<BackupJob
         if (job.Machine)
             MachineProbe.RequireRoot("A machine backup");
         var (wanted, excludes) = Protected(job, assignment.Job);
+        excludes = [.. excludes, .. VmBackups.ExcludeRecoveryDirectories(assignment, wanted, talk)];
         // Its snapshot names only what it holds: else rules of how long to keep would count it in place of one that has all.
         var (paths, missing) = (wanted.Where(Path.Exists).ToList(), wanted.Where(path => !Path.Exists(path)).ToList());
         if (paths.Count == 0)

@@ -67,6 +67,7 @@ internal sealed class ProofWorker(TimeProvider time) : Worker<ProofJob>(ProofJob
             talk.Log(
                 $"verifying snapshot {newest.ShortId} of {newest.Hostname}, {newest.Time.UtcDateTime:yyyy-MM-dd HH:mm}Z"
             );
+            var guests = new UnbootedVms(opened, assignment, talk);
             if (job.Boot is { } boot)
             {
                 if (
@@ -80,9 +81,10 @@ internal sealed class ProofWorker(TimeProvider time) : Worker<ProofJob>(ProofJob
                         "Set the job's host and tags to select images, or remove boot."
                     );
                 var restored = await ProveAsync(opened, newest, scratch, job.SampleBytes, talk);
-                return restored.Completed
-                    ? await new BootProof(opened, talk, time).RunAsync(restored, newest, boot, scratch)
-                    : restored;
+                if (!restored.Completed)
+                    return restored;
+                var booted = await new BootProof(opened, talk, time).RunAsync(restored, newest, boot, scratch);
+                return await guests.AddToAsync(booted, newest);
             }
 
             return DatabaseFacts.Of(newest) is { } database
@@ -95,7 +97,7 @@ internal sealed class ProofWorker(TimeProvider time) : Worker<ProofJob>(ProofJob
                     job.Programs,
                     talk
                 )
-                : await ProveAsync(opened, newest, scratch, job.SampleBytes, talk);
+                : await guests.AddToAsync(await ProveAsync(opened, newest, scratch, job.SampleBytes, talk), newest);
         });
     }
 

@@ -1,3 +1,4 @@
+using Holdfast.Contracts.DisasterRecovery;
 using Holdfast.Contracts.Formatting;
 using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Helpers.VirtualMachines;
@@ -6,6 +7,7 @@ using Holdfast.Protection.Backups;
 using Holdfast.Protection.Images;
 using Holdfast.Protection.Patterns;
 using Holdfast.Protection.VirtualMachines;
+using Holdfast.Protection.Volumes;
 using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Repository;
 using Holdfast.Vault.Snapshots;
@@ -26,6 +28,27 @@ internal sealed class VmBackups(VaultRepository vault, WorkerAssignment assignme
 
     /// <summary>Gets the saved disks by their paths.</summary>
     public IReadOnlyDictionary<string, PreparedContent> Files => _files;
+
+    /// <summary>
+    /// Returns patterns for the files that VM recoveries have kept. They would be stored in full, and would lower the
+    /// snapshot's consistency.
+    /// </summary>
+    public static List<string> ExcludeRecoveryDirectories(
+        WorkerAssignment assignment,
+        IReadOnlyList<string> sources,
+        WorkerTalk talk
+    )
+    {
+        var directories = assignment
+            .VirtualMachines.SelectMany(vm => vm.Disks.Append(vm.UefiVariables).OfType<string>())
+            .Select(file => Path.Join(PathParts.Parent(PathParts.Clean(file)), LayoutVm.RecoveryDirectory))
+            .Distinct()
+            .Where(directory => sources.Any(source => PathParts.IsIn(PathParts.Parent(directory), PathParts.Clean(source))))
+            .Where(Directory.Exists)
+            .ToList();
+        directories.ForEach(directory => talk.Log($"{directory} is excluded: it holds what VM recoveries have kept"));
+        return directories.ConvertAll(OtherVolumes.PatternOf);
+    }
 
     /// <param name="parents">The snapshots that the backup continues; none to read everything.</param>
     /// <exception cref="HoldfastException"><c>vm-backup.*</c>, or an error of the vault.</exception>

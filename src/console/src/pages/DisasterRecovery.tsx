@@ -1,6 +1,6 @@
 import { Button, Group, Radio, Stack, Stepper, Text } from '@mantine/core';
 import { useState } from 'react';
-import type { ScenarioInfo, UnfinishedRecovery } from '../../generated/api';
+import type { UnfinishedRecovery } from '../../generated/api';
 import { executed, useSecondPerson } from '../api/acts';
 import { path } from '../api/client';
 import { useChange, useList } from '../api/hooks';
@@ -14,7 +14,7 @@ import { PageFrame } from '../parts/PageFrame';
 import { Panel } from '../parts/Panel';
 import { ProblemNote } from '../parts/ProblemNote';
 import { scenarioLabels } from '../parts/restore/labels';
-import { go, Link } from '../parts/router';
+import { go, Link, usePlace } from '../parts/router';
 import { told } from '../parts/told';
 
 const isPlanChanged = (error: unknown) => error instanceof Problem && error.code === 'recover.plan-changed';
@@ -24,9 +24,13 @@ export function DisasterRecovery() {
   const scenarios = useList('/disaster-recovery/scenarios');
   const registered = useList('/vaults');
   const vaults = registered.items.map(({ name }) => name);
-  const [scenario, setScenario] = useState<ScenarioInfo>();
-  const [edited, setDraft] = useState(emptyDraft);
-  const [step, setStep] = useState(0);
+  // A link can preset the scenario and its options.
+  const { scenario: linked, ...preset } = Object.fromEntries(usePlace().query);
+  const [chosen, setChosen] = useState(linked);
+  const scenario = scenarios.items.find(({ name }) => name === chosen);
+  const [edited, setDraft] = useState({ ...emptyDraft, options: preset });
+  const [reached, setStep] = useState(linked ? 1 : 0);
+  const step = scenario ? reached : 0;
   const [confirming, setConfirming] = useState(false);
   const planning = useChange('POST /disaster-recovery/plan');
   const start = useChange('POST /disaster-recovery/start', ['/operations', '/jobs', '/disaster-recovery/unfinished']);
@@ -35,7 +39,7 @@ export function DisasterRecovery() {
   const planned = planning.data;
 
   const choose = (name: string) => {
-    setScenario(scenarios.items.find((one) => one.name === name));
+    setChosen(name);
     setDraft({ ...edited, options: {} });
   };
   const plan = () => {
@@ -43,7 +47,7 @@ export function DisasterRecovery() {
     if (scenario) planning.mutate({ body: requestOf(scenario, draft) }, { onSuccess: () => setStep(2) });
   };
   const resume = ({ vault, node, options, plan: { scenario: name } }: UnfinishedRecovery) => {
-    setScenario(scenarios.items.find((one) => one.name === name));
+    setChosen(name);
     setDraft({ vault, node, options, cluster: '' });
     setStep(1);
     start.reset();

@@ -29,7 +29,10 @@ export const methods = {
   },
   dump: { label: 'SQL dump', description: 'Export one database, or some of its tables.' },
   image: { label: 'Volume', description: 'Write the whole image to a file or a device.' },
-  volume: { label: 'Shared volume', description: 'Stop its roles, replace its contents and start them again.' },
+  volume: {
+    label: 'Shared volume',
+    description: 'Stop its roles, replace its contents and start them again. Name a VM to replace only its disks.',
+  },
   vm: { label: 'Virtual machine', description: 'Boot the backup without restoring it first.' },
   export: { label: 'Export', description: 'Create a disk file for KVM, Hyper-V or VMware.' },
   iscsi: { label: 'iSCSI target', description: 'Serve the image as a writable LUN.' },

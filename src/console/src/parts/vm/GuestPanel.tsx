@@ -1,4 +1,4 @@
-import { Button, Stack, Text } from '@mantine/core';
+import { Button, Group, Stack, Text } from '@mantine/core';
 import { lazy, Suspense, useState } from 'react';
 import type { VmDisk, VmStatus } from '../../../generated/api';
 import type { RoleSummary } from '../../api/cluster';
@@ -10,6 +10,7 @@ import { Facts } from '../Facts';
 import { bytes } from '../format';
 import { Panel } from '../Panel';
 import { ProblemNote } from '../ProblemNote';
+import { go } from '../router';
 import { ResizeDiskDialog } from './ResizeDiskDialog';
 
 const GuestScreen = lazy(() => import('./GuestScreen'));
@@ -25,8 +26,19 @@ export function GuestPanel({ role }: { role: RoleSummary }) {
       {showsScreen ? 'Close screen' : 'Open screen'}
     </Button>
   );
+  const recovery = `/disaster-recovery?${new URLSearchParams({ scenario: 'volume', volume: role.name }).toString()}`;
+  const actions = (
+    <Group gap="xs">
+      {screenButton}
+      {can('POST /disaster-recovery/start') && (
+        <Button variant="default" onClick={() => go(recovery)}>
+          Recover from backup…
+        </Button>
+      )}
+    </Group>
+  );
   return (
-    <Panel title="Virtual machine" actions={screenButton}>
+    <Panel title="Virtual machine" actions={actions}>
       <Stack gap="sm">
         {showsScreen && (
           <Suspense fallback={null}>

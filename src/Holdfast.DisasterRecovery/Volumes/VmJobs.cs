@@ -1,0 +1,138 @@
+using System.Security.Cryptography;
+using System.Text;
+using Holdfast.Cluster.Jobs;
+using Holdfast.Contracts;
+using Holdfast.Contracts.Formatting;
+using Holdfast.Contracts.Jobs;
+using Holdfast.Contracts.Nodes;
+using Holdfast.DisasterRecovery.Rebuilds;
+using Holdfast.DisasterRecovery.Storage;
+using Holdfast.Protection.Patterns;
+using Holdfast.Protection.Volumes;
+
+namespace Holdfast.DisasterRecovery.Volumes;
+
+/// <summary>The one-time jobs by which a node does the work of a VM's recovery.</summary>
+internal sealed class VmJobs(string clusterId, VmOrder order)
+{
+    private static readonly string[] FilesCommand = [CommandJob.OwnProgram, "recover", VmFiles.Command];
+
+    /// <summary>Gets one job for each directory with files of the VM; none for an undo.</summary>
+    public IEnumerable<DeclaredJob> Restores =>
+        order.Restore is not { } from
+            ? []
+            : order.Files.GroupBy(PathParts.Parent).Select((files, index) => Restore(from, files, index + 1));
+
+    public DeclaredJob Erase =>
+        Declare(
+            "erase",
+            $"Erase {string.Join(", ", order.Files)}",
+            new CommandJob([.. FilesCommand, "--erase", .. order.Files])
+        );
+
+    public DeclaredJob Replace =>
+        Declare(
+            "replace",
+            order.IsUndoable
+                ? $"Move the present files to {ListOf(order.Kept!)}, and put those of {ListOf(order.Source)} in place"
+                : $"Put the files of {ListOf(order.Source)} in place",
+            new CommandJob([
+                .. FilesCommand,
+                $"--from={order.Source}",
+                .. order.Kept is null ? [] : (string[])[$"--keep={order.Kept}"],
+                .. order.Files,
+            ])
+        );
+
+    /// <summary>Gets the job that deletes what was restored and not used.</summary>
+    public DeclaredJob Discard =>
+        Declare(
+            "discard",
+            $"Delete {ListOf(order.Source)}",
+            new CommandJob(["/bin/rm", "-rf", "--", .. VmFiles.DirectoriesOf(order.Files, order.Source)])
+        );
+
+    public string ListOf(string name) => string.Join(", ", VmFiles.DirectoriesOf(order.Files, name));
+
+    /// <summary>Runs a job unless it has completed.</summary>
+    /// <exception cref="HoldfastException">Code <c>recover.blocked</c>.</exception>
+    public async Task RunAsync(DisasterRecoveryContext context, DeclaredJob job, CancellationToken stop)
+    {
+        try
+        {
+            await new ItemSteps(clusterId, new(null, [], false, [job])).All().First().RunAsync(context, stop);
+        }
+        catch (HoldfastException error) when (error.Code == "recover.blocked")
+        {
+            // Its hint offers to skip the job, which only a rebuild allows.
+            throw new HoldfastException(error.Kind, error.Code, error.Message, null, error);
+        }
+
+        if (!await HasCompletedAsync(context, job, stop))
+            throw new HoldfastException(
+                ErrorKind.Conflict,
+                "recover.blocked",
+                $"Job {job.Name} has not completed, and the recovery of a VM cannot skip it.",
+                $"Start it with 'holdfast role start {job.Name}'."
+            );
+    }
+
+    public async Task<bool> HasCompletedAsync(DisasterRecoveryContext context, DeclaredJob job, CancellationToken stop)
+    {
+        var jobs = await (await context.ConnectAsync(clusterId, stop)).CallAsync(JobApi.List, stop);
+        return jobs.Any(one => one.Name == job.Name && one.Last?.Status == RunStatus.Completed);
+    }
+
+    /// <summary>Returns when none of the jobs exists or runs any more.</summary>
+    public async Task DeleteAsync(DisasterRecoveryContext context, CancellationToken stop)
+    {
+        var roles = await ClusterRoles.ConnectAsync(context, clusterId, stop);
+        var names = Restores.Concat([Erase, Replace, Discard]).Select(job => job.Name).ToList();
+        foreach (var name in names)
+            await roles.CallIfPresentAsync(RoleApi.Delete.At(name), stop);
+        await Retry.WhileAsync(context, Retry.OutageLimit, error => error.Code == "role.being-deleted", RequireGoneAsync, stop);
+
+        async Task RequireGoneAsync()
+        {
+            if ((await roles.Api.CallAsync(JobApi.List, stop)).FirstOrDefault(job => names.Contains(job.Name)) is { } left)
+                throw new HoldfastException(
+                    ErrorKind.Conflict,
+                    "role.being-deleted",
+                    $"Job {left.Name} is still being deleted.",
+                    $"See 'holdfast role explain {left.Name}'."
+                );
+        }
+    }
+
+    private DeclaredJob Restore(VmRestore from, IGrouping<string, string> files, int number)
+    {
+        var target = PathParts.Parent(VmFiles.PathIn(order.Source, files.First()));
+        return Declare(
+            $"restore-{number}",
+            $"Restore {string.Join(", ", files)} from snapshot {from.Snapshot[..8]} to {target}, and verify the data",
+            new RestoreJob(
+                new(from.Vault, from.PasswordFile),
+                target,
+                $"{from.Snapshot}:{files.Key}",
+                [.. files.Select(file => OtherVolumes.PatternOf($"/{Path.GetFileName(file)}"))],
+                Overwrite: true
+            )
+        );
+    }
+
+    // A job's ledger says that it has run, so only a recovery with the same effect may use the same names.
+    private DeclaredJob Declare(string purpose, string description, IWritableJob options)
+    {
+        var effect = string.Join('\0', [order.Source, order.Kept, order.Node, .. order.Files]);
+        var name = $"recover-vm-{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(effect)), 0, 4)}-{purpose}";
+        var keys = new YamlMap()
+            .Add("kind", "Job")
+            .Add("name", name)
+            .Add("user", order.User)
+            .Add("placement", new YamlMap().Add("required", [order.Node]))
+            .Add("retries", new YamlMap().Add("transient", "0"));
+        foreach (var (key, value) in options.Write().Properties)
+            keys = value.Items is { } items ? keys.Add(key, items) : keys.Add(key, value.Text!);
+        return new(name, description, $"{keys}", IsRemoved: false);
+    }
+}
