@@ -1,7 +1,5 @@
-using System.Text.Json;
 using Holdfast.Cluster.Settings;
 using Holdfast.Contracts.DisasterRecovery;
-using Holdfast.Contracts.Nodes;
 using Holdfast.Model.Points;
 
 namespace Holdfast.DisasterRecovery.Volumes;
@@ -14,7 +12,6 @@ internal static class VolumeClosing
     /// <summary>The step that puts the data into service.</summary>
     public const string StartStepId = "start";
 
-    private const string ForkKey = "fork";
     private const string BackupsKey = "backups";
 
     public static RecoveryPlan AddTo(RecoveryPlan plan, RoleFacts facts)
@@ -31,9 +28,8 @@ internal static class VolumeClosing
     public static RecoveryPlan AddTo(RecoveryPlan plan, RecoveryFork fork, IEnumerable<string> jobs) =>
         plan with
         {
-            Parameters = new Dictionary<string, string>(plan.Parameters)
+            Parameters = new Dictionary<string, string>(plan.Parameters.Append(ClosingSteps.ForkParameter(fork)))
             {
-                [ForkKey] = JsonSerializer.Serialize(fork, ApiJson.Default.RecoveryFork),
                 [BackupsKey] = string.Join(',', jobs.Distinct()),
             },
         };
@@ -54,30 +50,16 @@ internal static class VolumeClosing
         Func<DisasterRecoveryContext, CancellationToken, Task<bool>> isOutOfService
     )
     {
-        if (!plan.Parameters.TryGetValue(ForkKey, out var json))
+        if (ClosingSteps.ForkIn(plan) is not { } fork)
             return steps;
-        var fork = JsonSerializer.Deserialize(json, ApiJson.Default.RecoveryFork)!;
-        var record = ClosingSteps.RecordFork(plan.ClusterId, fork);
+        var record = ClosingSteps.RecordForkWhile(plan.ClusterId, fork, isOutOfService);
         List<ScenarioStep> all = [.. steps];
         if (fork.Items.Count > 0)
-            all.Insert(all.FindIndex(step => step.Id == StartStepId), record with { RunAsync = RecordAsync });
+            all.Insert(all.FindIndex(step => step.Id == StartStepId), record);
 
         // A VM's files are backed up even while it is stopped.
         if (plan.Parameters[BackupsKey].Split(',', StringSplitOptions.RemoveEmptyEntries) is [_, ..] jobs)
             all.Add(ClosingSteps.StartBackups(plan.ClusterId, jobs, VmOrder.Of(plan) is null ? role : null));
         return all;
-
-        // A recovery that is resumed after the role has returned to service would abandon every backup since then.
-        async Task RecordAsync(DisasterRecoveryContext context, CancellationToken token)
-        {
-            if (await isOutOfService(context, token))
-                await record.RunAsync(context, token);
-            else
-                context.Warn(
-                    $"Role {role} was released or started before this recovery finished, so the snapshots that the "
-                        + "recovery rejected are not marked as abandoned. A later recovery could select one of them. "
-                        + "Make sure that a new backup completes, and check the snapshot's time in later plans."
-                );
-        }
     }
 }

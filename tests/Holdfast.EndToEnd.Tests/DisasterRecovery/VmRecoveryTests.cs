@@ -31,6 +31,8 @@ public sealed class VmRecoveryTests(ManagedNodesWithDiskAndSpare lab)
     public async Task InitializeAsync()
     {
         await lab.ReadyAsync();
+        // A disk this small would get blocks of 1 KiB, whose holes qemu cannot map.
+        await A.ShellAsync($"mkfs.ext4 -q -F -b 4096 {LabVolume.Device}");
         await new LabVolume(lab).CreateAsync();
         await A.ShellAsync(
             $"""
@@ -220,7 +222,7 @@ public sealed class VmRecoveryTests(ManagedNodesWithDiskAndSpare lab)
 
     private async Task<JsonElement> BackUpAsync()
     {
-        await Cluster.CommandAsync(A, "job", "run", "guests", "--wait");
+        await Cluster.CommandAsync(A, "job", "run", "guests", "--wait", "--timeout", "50s");
         return (await SnapshotsAsync())[^1];
     }
 

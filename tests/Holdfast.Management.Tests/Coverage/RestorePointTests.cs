@@ -291,8 +291,9 @@ public sealed class RestorePointTests
     public void A_snapshot_that_the_recovery_of_a_vm_rejected_counts_only_for_its_volume()
     {
         _world.Resource("shop", "guest", "virtual-machine", "disks=/srv/shop/a.raw");
-        _world.Snapshot(new() { Consistency = "crash", Volumes = ["shop/data"] }, hoursAgo: 5);
-        _world.Snapshot(new() { Consistency = "crash", Volumes = ["shop/data"] }, hoursAgo: 2);
+        var levels = new Dictionary<string, string> { ["/srv/shop/a.raw"] = "crash" };
+        foreach (var age in (int[])[5, 2])
+            _world.Snapshot(new() { Consistency = "live", PathConsistency = levels, Volumes = ["shop/data"] }, hoursAgo: age);
         var now = CoverageWorld.Now;
 
         _world.Forks.Add(new(["vm:shop@volume:shop/data"], now.AddHours(-5)) { At = now.AddHours(-1) });
