@@ -30,7 +30,6 @@ public sealed class VmPlannerTests
     private static readonly VmFacts Healthy = new(Cluster, Shop, Role, new())
     {
         Node = "a",
-        User = "root",
         KeptName = "shop-1",
         Present = Files(free: 200, Boot, Data),
         Snapshot = SnapshotAt(1),

@@ -34,7 +34,7 @@ internal static class PathInspector
         {
             // Storage can hang.
             var reading = Task.Run(() => paths.Select(Inspect).ToList(), cancellationToken);
-            return new(Environment.UserName, await reading.WaitAsync(TimeLimit, time, cancellationToken));
+            return new(await reading.WaitAsync(TimeLimit, time, cancellationToken));
         }
         catch (TimeoutException)
         {

@@ -4,8 +4,7 @@ namespace Holdfast.Contracts.DisasterRecovery;
 
 public sealed record InspectPathsRequest(IReadOnlyList<string> Paths);
 
-/// <param name="User">The account of the node's agent.</param>
-public sealed record PathInspection(string User, IReadOnlyList<PathFacts> Paths);
+public sealed record PathInspection(IReadOnlyList<PathFacts> Paths);
 
 /// <summary>What a node has at a path.</summary>
 public sealed record PathFacts(string Path, PathKind Kind)

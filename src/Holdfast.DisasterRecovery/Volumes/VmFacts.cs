@@ -15,9 +15,6 @@ internal sealed record VmFacts(ClusterLayout Cluster, LayoutVm Vm, RoleSummary R
     /// <summary>Gets the node that does the work; null if none has the VM's storage.</summary>
     public string? Node { get; init; }
 
-    /// <summary>Gets the account of its agent.</summary>
-    public string User { get; init; } = "";
-
     /// <summary>Gets why other nodes cannot do the work.</summary>
     public IReadOnlyList<string> NodeProblems { get; init; } = [];
 

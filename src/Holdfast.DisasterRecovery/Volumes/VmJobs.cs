@@ -2,7 +2,6 @@ using System.Security.Cryptography;
 using System.Text;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Contracts;
-using Holdfast.Contracts.Formatting;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
 using Holdfast.DisasterRecovery.Rebuilds;
@@ -58,23 +57,17 @@ internal sealed class VmJobs(string clusterId, VmOrder order)
     /// <exception cref="HoldfastException">Code <c>recover.blocked</c>.</exception>
     public async Task RunAsync(DisasterRecoveryContext context, DeclaredJob job, CancellationToken stop)
     {
+        var roles = await ClusterRoles.ConnectAsync(context, clusterId, stop);
         try
         {
-            await new ItemSteps(clusterId, new(null, [], false, [job])).All().First().RunAsync(context, stop);
+            await new JobRuns(context, roles, role: null).RunAsync(job, stop);
         }
         catch (HoldfastException error) when (error.Code == "recover.blocked")
         {
             // Its hint offers to skip the job, which only a rebuild allows.
-            throw new HoldfastException(error.Kind, error.Code, error.Message, null, error);
+            var hint = $"If the job is stopped, run 'holdfast role start {job.Name}'.";
+            throw new HoldfastException(error.Kind, error.Code, error.Message, hint, error);
         }
-
-        if (!await HasCompletedAsync(context, job, stop))
-            throw new HoldfastException(
-                ErrorKind.Conflict,
-                "recover.blocked",
-                $"Job {job.Name} has not completed, and the recovery of a VM cannot skip it.",
-                $"Start it with 'holdfast role start {job.Name}'."
-            );
     }
 
     public async Task<bool> HasCompletedAsync(DisasterRecoveryContext context, DeclaredJob job, CancellationToken stop)
@@ -125,14 +118,6 @@ internal sealed class VmJobs(string clusterId, VmOrder order)
     {
         var effect = string.Join('\0', [order.Source, order.Kept, order.Node, .. order.Files]);
         var name = $"recover-vm-{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(effect)), 0, 4)}-{purpose}";
-        var keys = new YamlMap()
-            .Add("kind", "Job")
-            .Add("name", name)
-            .Add("user", order.User)
-            .Add("placement", new YamlMap().Add("required", [order.Node]))
-            .Add("retries", new YamlMap().Add("transient", "0"));
-        foreach (var (key, value) in options.Write().Properties)
-            keys = value.Items is { } items ? keys.Add(key, items) : keys.Add(key, value.Text!);
-        return new(name, description, $"{keys}", IsRemoved: false);
+        return ItemOrder.Declare(name, new(description, options), role: null, order.Node);
     }
 }

@@ -5,7 +5,7 @@ using Holdfast.Contracts.DisasterRecovery;
 namespace Holdfast.DisasterRecovery.Volumes;
 
 /// <summary>What the steps of a VM's recovery need. Journals store it.</summary>
-/// <param name="Node">The node that runs the jobs, as <paramref name="User"/>.</param>
+/// <param name="Node">The node that runs the jobs.</param>
 /// <param name="Files">The files to replace.</param>
 /// <param name="Source">The name of the recovery directories that the new files come from.</param>
 /// <param name="Kept">The name of those that get the present files; null to erase them.</param>
@@ -14,7 +14,6 @@ internal sealed record VmOrder(
     string Role,
     string Resource,
     string Node,
-    string User,
     IReadOnlyList<string> Files,
     string Source,
     string? Kept,

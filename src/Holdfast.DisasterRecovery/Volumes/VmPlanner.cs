@@ -74,6 +74,9 @@ internal static class VmPlanner
             ],
             Warnings = [.. plan.Warnings, .. VmChecks.Warnings(facts, order)],
             EstimatedSeconds = Math.Ceiling(RestartSeconds + (plan.Snapshots.Sum(one => one.Bytes) / BytesPerSecond)),
+            CancelEffect = order is { Restore: not null, Kept: not null }
+                ? "Unless the VM's files were already replaced, the restored copies are deleted and the VM stays as it was."
+                : null,
             Parameters = order.ToParameters(),
         };
         var fork = new RecoveryFork([.. facts.Containers.Select(key => ForkHistory.KeyOfVm(order.Role, key))], point);
@@ -121,7 +124,6 @@ internal static class VmPlanner
             facts.Vm.Role,
             facts.Vm.Resource,
             facts.Node!,
-            facts.User,
             files,
             Source: facts.Options.Undo ?? $"{facts.KeptName}.{facts.Snapshot!.ShortId}",
             Kept: facts.Options.NoSafetyCopy ? null : facts.KeptName,

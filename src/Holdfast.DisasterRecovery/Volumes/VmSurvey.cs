@@ -75,7 +75,6 @@ internal sealed class VmSurvey(DisasterRecoveryContext context, IClusterClient c
             .Select(one => facts with
             {
                 Node = one.Node,
-                User = one.Answer.User,
                 Present = one.Answer.Paths.ToDictionary(path => path.Path),
             })
             .Where(VmPlanner.HasStorage)

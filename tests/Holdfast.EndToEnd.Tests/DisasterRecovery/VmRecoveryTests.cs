@@ -131,7 +131,7 @@ public sealed class VmRecoveryTests(ManagedNodesWithDiskAndSpare lab)
         Assert.Contains("is in use", await Cluster.RefusedAsync(A, 4, "recover.blocked", Recover("shop", "--yes")));
         var jobs = (await Cluster.CommandAsync(A, "job", "list")).Split();
         await Cluster.CommandAsync(A, "role", "stop", jobs.First(word => word.EndsWith("-replace", StringComparison.Ordinal)), "--wait");
-        Assert.Contains("cannot skip", await Cluster.RefusedAsync(A, 4, "recover.blocked", Recover("shop", "--yes")));
+        Assert.Contains("was stopped before", await Cluster.RefusedAsync(A, 4, "recover.blocked", Recover("shop", "--yes")));
         Assert.Contains("are unchanged", await A.ShellAsync($"holdfast recover cancel --yes {Vault}"));
         Assert.Equal("", await A.ShellAsync($"find {Top} -path '*/holdfast-recovery/*'"));
         await HoldsAsync(Data, pattern: 2);
