@@ -42,7 +42,11 @@ internal sealed record PlannedPoint(string Directory, string Base, DateTimeOffse
             command.Add($"--by={by.Value}");
         if (mayStayStopped)
             command.Add("--may-stay-stopped");
-        return ItemOrder.Declare(CheckNameOf(restore), new(CheckDescription(), new CommandJob(command)), restore.ServerRole);
+        return ItemOrder.Declare(
+            CheckNameOf(restore),
+            new(CheckDescription(), new CommandJob(command)),
+            restore.ServerRole
+        );
     }
 
     private string? FindDifference(ReachedPoint reached)

@@ -11,7 +11,10 @@ internal sealed class SelectingScenario(IDisasterScenario inner) : IDisasterScen
     public ScenarioInfo Info { get; } =
         inner.Info with
         {
-            Options = [.. inner.Info.Options.UnionBy([AsOfOption.Definition, RecoveryKeyOption.Definition], one => one.Name)],
+            Options =
+            [
+                .. inner.Info.Options.UnionBy([AsOfOption.Definition, RecoveryKeyOption.Definition], one => one.Name),
+            ],
         };
 
     public IReadOnlyList<string> Examples => inner.Examples;
@@ -45,7 +48,12 @@ internal sealed class SelectingScenario(IDisasterScenario inner) : IDisasterScen
         {
             Snapshots =
             [
-                .. used.Select(one => one.Planned with { Consistency = one.Planned.Consistency ?? one.Stored.Facts.Consistency.ToName() }),
+                .. used.Select(one =>
+                    one.Planned with
+                    {
+                        Consistency = one.Planned.Consistency ?? one.Stored.Facts.Consistency.ToName(),
+                    }
+                ),
             ],
             Warnings = [.. context.Manifests.Warnings, .. plan.Warnings, .. live, .. unused],
         };

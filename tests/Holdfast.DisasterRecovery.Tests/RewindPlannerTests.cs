@@ -27,7 +27,12 @@ public sealed class RewindPlannerTests
 
     private static readonly string Base = string.Concat(Enumerable.Repeat("0a1b2c3d", 8));
     private static readonly StandaloneJob Backup = JobOf("base", "sales", "shop");
-    private static readonly StandaloneJob Log = JobOf("log", "sales", "shop", $"type: log\nengine: mariadb\ndata: {Data}");
+    private static readonly StandaloneJob Log = JobOf(
+        "log",
+        "sales",
+        "shop",
+        $"type: log\nengine: mariadb\ndata: {Data}"
+    );
 
     private static readonly Dictionary<string, Func<RewindFacts, RewindFacts>> Obstacles = new()
     {
@@ -36,16 +41,46 @@ public sealed class RewindPlannerTests
         ["No job saves the binary log"] = facts => facts with { LogJob = null },
         ["Job log is paused"] = facts => facts with { LogJob = Log with { Status = JobStatus.Paused } },
         ["mount point or a symbolic link"] = facts => facts with { Place = new(5000, IsMovable: false) },
-        ["is a mount point"] = facts => facts with { Place = null, Cluster = facts.Cluster with { Volumes = [new("shop", "disk", "/dev/sdb", Data)] } },
+        ["is a mount point"] = facts =>
+            facts with
+            {
+                Place = null,
+                Cluster = facts.Cluster with { Volumes = [new("shop", "disk", "/dev/sdb", Data)] },
+            },
         ["The restore needs"] = facts => facts with { Place = new(999, IsMovable: true) },
-        ["files outside /srv/shop/data: /fast"] = facts => facts with { Restore = facts.Restore! with { OutsideDirectories = ["/fast"] } },
-        ["spool is inside"] = facts => facts with { Database = facts.Database with { Logs = [JobOf("wal", "sales", "shop", $"type: log\nspool: {Data}/spool")] } },
+        ["files outside /srv/shop/data: /fast"] = facts =>
+            facts with
+            {
+                Restore = facts.Restore! with { OutsideDirectories = ["/fast"] },
+            },
+        ["spool is inside"] = facts =>
+            facts with
+            {
+                Database = facts.Database with
+                {
+                    Logs = [JobOf("wal", "sales", "shop", $"type: log\nspool: {Data}/spool")],
+                },
+            },
         ["has a gap"] = facts => facts with { Restore = null, Refusal = "The log has a gap." },
         ["nothing to undo"] = facts => facts with { Shortfall = "The log ends.", SavedUntil = At(11) },
-        ["recovered after its base backup"] = facts => facts with { Shortfall = "The log ends.", Recoveries = [At(12)] },
-        ["Choose an earlier time, or one after 2026-05-01 00:11:01Z"] = facts => facts with { Recoveries = [At(9)], BaseTimes = [At(0), At(11), At(15)] },
+        ["recovered after its base backup"] = facts =>
+            facts with
+            {
+                Shortfall = "The log ends.",
+                Recoveries = [At(12)],
+            },
+        ["Choose an earlier time, or one after 2026-05-01 00:11:01Z"] = facts =>
+            facts with
+            {
+                Recoveries = [At(9)],
+                BaseTimes = [At(0), At(11), At(15)],
+            },
         ["unfinished rewind"] = facts => facts with { Jobs = [RewindOrder.Of(RewindPlanner.Plan(facts)).Restore.Name] },
-        ["has no server"] = facts => facts with { Role = facts.Role with { Resources = [.. facts.Role.Resources.Where(one => one.Type == "disk")] } },
+        ["has no server"] = facts =>
+            facts with
+            {
+                Role = facts.Role with { Resources = [.. facts.Role.Resources.Where(one => one.Type == "disk")] },
+            },
     };
 
     public static TheoryData<string> Reasons => [.. Obstacles.Keys];
@@ -88,19 +123,35 @@ public sealed class RewindPlannerTests
         RecoveryFork fork = new(["host:sales"], At(10)) { At = At(15) };
         var second = first with { Cluster = first.Cluster with { Forks = [fork] }, Recoveries = [fork.At] };
 
-        Assert.NotEqual(RewindOrder.Of(RewindPlanner.Plan(first)).Aside, RewindOrder.Of(RewindPlanner.Plan(second)).Aside);
+        Assert.NotEqual(
+            RewindOrder.Of(RewindPlanner.Plan(first)).Aside,
+            RewindOrder.Of(RewindPlanner.Plan(second)).Aside
+        );
     }
 
     [Fact]
     public void A_name_is_a_role_or_a_database_and_must_mean_only_one()
     {
-        StandaloneJob[] jobs = [Backup, Log, JobOf("a", "stock", "shop"), JobOf("b", "wiki", "web"), JobOf("c", "local", null)];
+        StandaloneJob[] jobs =
+        [
+            Backup,
+            Log,
+            JobOf("a", "stock", "shop"),
+            JobOf("b", "wiki", "web"),
+            JobOf("c", "local", null),
+        ];
 
         Assert.Equal([Log], RoleDatabase.Find(jobs, "sales")!.Logs);
         Assert.Equal("wiki", RoleDatabase.Find(jobs, "web")!.Name);
         Assert.Null(RoleDatabase.Find(jobs, "other"));
-        Assert.Equal("database.ambiguous", Assert.Throws<HoldfastException>(() => RoleDatabase.Find(jobs, "shop")).Code);
-        Assert.Equal("database.not-in-role", Assert.Throws<HoldfastException>(() => RoleDatabase.Find(jobs, "local")).Code);
+        Assert.Equal(
+            "database.ambiguous",
+            Assert.Throws<HoldfastException>(() => RoleDatabase.Find(jobs, "shop")).Code
+        );
+        Assert.Equal(
+            "database.not-in-role",
+            Assert.Throws<HoldfastException>(() => RoleDatabase.Find(jobs, "local")).Code
+        );
     }
 
     [Fact]
@@ -110,31 +161,65 @@ public sealed class RewindPlannerTests
         var reached = new ReachedPoint(Base, At(10), At(10)) { Timeline = 2 };
         ReachedPoint[] others =
         [
-            reached with { Base = new string('f', 64) },
-            reached with { Timeline = 1 },
-            reached with { LastCommit = At(10).AddMilliseconds(1) },
-            reached with { LogUntil = At(10).AddMilliseconds(-1) },
+            reached with
+            {
+                Base = new string('f', 64),
+            },
+            reached with
+            {
+                Timeline = 1,
+            },
+            reached with
+            {
+                LastCommit = At(10).AddMilliseconds(1),
+            },
+            reached with
+            {
+                LogUntil = At(10).AddMilliseconds(-1),
+            },
         ];
 
         Assert.Contains("00:10:00Z", planned.Require(Reported(reached)));
-        Assert.All(others, other => Assert.Equal("database.point-differs", Assert.Throws<HoldfastException>(() => planned.Require(Reported(other))).Code));
+        Assert.All(others, other =>
+            Assert.Equal(
+                "database.point-differs",
+                Assert.Throws<HoldfastException>(() => planned.Require(Reported(other))).Code
+            )
+        );
 
         static ReachedPoint Reported(ReachedPoint point) => ReachedPoint.Of(point.ToFigures().ToDictionary())!;
     }
 
     private static DateTimeOffset At(int minute) => new(2026, 5, 1, 0, minute, 0, TimeSpan.Zero);
 
-    private static StandaloneJob JobOf(string name, string database, string? role, string keys = $"engine: mariadb\ndata: {Data}")
+    private static StandaloneJob JobOf(
+        string name,
+        string database,
+        string? role,
+        string keys = $"engine: mariadb\ndata: {Data}"
+    )
     {
-        var yaml = $"kind: Job\nname: {name}\nrun: database\nvault: /vault\npassword-file: /key\ndatabase: {database}\n{keys}";
+        var yaml =
+            $"kind: Job\nname: {name}\nrun: database\nvault: /vault\npassword-file: /key\ndatabase: {database}\n{keys}";
         return new(name, (DatabaseJob)StartRules.OptionsOf(ClusterRoles.Parse(yaml))!, role, JobStatus.Idle);
     }
 
     private static RewindFacts Facts()
     {
         var backup = new DatabaseSnapshot(
-            new Snapshot { Id = Base, Time = At(0), Tree = default },
-            new() { Engine = "mariadb", Id = "sales", Name = "sales", Type = DatabaseBackupType.Full }
+            new Snapshot
+            {
+                Id = Base,
+                Time = At(0),
+                Tree = default,
+            },
+            new()
+            {
+                Engine = "mariadb",
+                Id = "sales",
+                Name = "sales",
+                Type = DatabaseBackupType.Full,
+            }
         );
         return new(
             new ClusterLayout("office", "c1", [], []) { RecordFormat = RecoveryFork.SinceFormat },

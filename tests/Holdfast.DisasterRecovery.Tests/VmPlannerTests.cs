@@ -22,7 +22,17 @@ public sealed class VmPlannerTests
     };
     private static readonly LayoutVm Shop = new("shop", "guest", [Boot, Data], null, ["a"], []);
     private static readonly ClusterLayout Cluster = new("office", "c1", [], [Volume]) { RecordFormat = 5 };
-    private static readonly RoleSummary Role = new("shop", "a", "1.1", PlacementPhase.Assigned, "online", "", DesiredState.Online, "", []);
+    private static readonly RoleSummary Role = new(
+        "shop",
+        "a",
+        "1.1",
+        PlacementPhase.Assigned,
+        "online",
+        "",
+        DesiredState.Online,
+        "",
+        []
+    );
     private static readonly StoredVmFile Stored = new(Bytes: 1000, DataBytes: 100, Zero);
     private static readonly string VolumeKey = ForkHistory.KeyOfVolume(Volume.Id);
     private static readonly string VmKey = ForkHistory.KeyOfVm("shop", VolumeKey);
@@ -55,10 +65,16 @@ public sealed class VmPlannerTests
         ["can read the snapshot"] = Healthy with { NodeVault = null },
         ["no file snapshot"] = Healthy with { Snapshot = null },
         ["was repaired"] = Healthy with { Snapshot = SnapshotAt(1) with { Tags = [ReservedTags.Repaired] } },
-        [$"does not have {Data} as a file"] = Healthy with { Stored = new Dictionary<string, StoredVmFile> { [Boot] = Stored } },
+        [$"does not have {Data} as a file"] = Healthy with
+        {
+            Stored = new Dictionary<string, StoredVmFile> { [Boot] = Stored },
+        },
         ["it is damaged"] = Healthy with
         {
-            Stored = new Dictionary<string, StoredVmFile>(Healthy.Stored) { [Data] = Stored with { Problem = "is damaged" } },
+            Stored = new Dictionary<string, StoredVmFile>(Healthy.Stored)
+            {
+                [Data] = Stored with { Problem = "is damaged" },
+            },
         },
         ["not a regular file"] = Healthy with
         {
@@ -74,7 +90,11 @@ public sealed class VmPlannerTests
             Stored = new Dictionary<string, StoredVmFile>(Layered.Stored) { [Base] = Stored with { Modified = At(1) } },
         },
         ["or erase the VM's present files"] = Healthy with { Present = Files(free: 199, Boot, Data) },
-        ["Free some space."] = Healthy with { Present = Files(free: 99, Boot, Data), Options = new(NoSafetyCopy: true) },
+        ["Free some space."] = Healthy with
+        {
+            Present = Files(free: 99, Boot, Data),
+            Options = new(NoSafetyCopy: true),
+        },
         ["deleted or already used"] = Healthy with { Snapshot = null, Options = new(Undo: "shop-7") },
     };
 
@@ -99,7 +119,13 @@ public sealed class VmPlannerTests
     [Fact]
     public void Without_a_safety_copy_the_snapshot_is_read_before_the_files_make_room()
     {
-        var plan = VmPlanner.Plan(Healthy with { Present = Files(free: 100, Boot, Data), Options = new(NoSafetyCopy: true) });
+        var plan = VmPlanner.Plan(
+            Healthy with
+            {
+                Present = Files(free: 100, Boot, Data),
+                Options = new(NoSafetyCopy: true),
+            }
+        );
 
         Assert.Equal(["verify", "stop", "erase", "restore-1", "replace"], StepsOf(plan).Take(5));
         Assert.Contains("cannot be undone", Assert.Single(plan.Warnings));
@@ -138,7 +164,9 @@ public sealed class VmPlannerTests
     public void Bad_options_are_refused(string? undo, string? snapshot) =>
         Assert.Equal(
             "recover.option",
-            Assert.Throws<HoldfastException>(() => VmPlanner.Validate("shop", new(snapshot, Undo: undo), hasAsOf: false)).Code
+            Assert
+                .Throws<HoldfastException>(() => VmPlanner.Validate("shop", new(snapshot, Undo: undo), hasAsOf: false))
+                .Code
         );
 
     [Fact]
@@ -148,7 +176,9 @@ public sealed class VmPlannerTests
         Snapshot[] snapshots = [SnapshotAt(1), SnapshotAt(2), SnapshotAt(4), foreign];
         var selector = new SnapshotSelector(At(9)) { Forks = new([new(VmKey, At(1), At(3))]) };
 
-        var facts = await VmSnapshots.AssignAsync(Healthy, selector, snapshots, one => Task.FromResult(one.Time != At(4)));
+        var facts = await VmSnapshots.AssignAsync(Healthy, selector, snapshots, one =>
+            Task.FromResult(one.Time != At(4))
+        );
 
         Assert.Equal(At(1), facts.Snapshot!.Time);
         Assert.Collection(
@@ -176,17 +206,21 @@ public sealed class VmPlannerTests
 
     private static DateTimeOffset At(int hour) => Zero.AddHours(hour);
 
-    private static IEnumerable<string> StepsOf(RecoveryPlan plan) => VolumeClosing.StepsOf(plan).Select(step => step.Id);
+    private static IEnumerable<string> StepsOf(RecoveryPlan plan) =>
+        VolumeClosing.StepsOf(plan).Select(step => step.Id);
 
     private static Dictionary<string, PathFacts> Files(long free, params string[] paths) =>
-        paths.ToDictionary(path => path, path => new PathFacts(path, PathKind.File)
-        {
-            Bytes = 1000,
-            AllocatedBytes = 50,
-            Modified = Zero,
-            MountPoint = Volume.Path,
-            FreeBytes = free,
-        });
+        paths.ToDictionary(
+            path => path,
+            path => new PathFacts(path, PathKind.File)
+            {
+                Bytes = 1000,
+                AllocatedBytes = 50,
+                Modified = Zero,
+                MountPoint = Volume.Path,
+                FreeBytes = free,
+            }
+        );
 
     private static Snapshot SnapshotAt(int hour) =>
         new()

@@ -36,12 +36,15 @@ internal sealed class DisasterRecoveryFeature(
         routes.Map(DisasterRecoveryApi.GetKeys, GetKeysAsync);
         routes.Map(DisasterRecoveryApi.InspectDisk, InspectDiskAsync);
         routes.Map(DisasterRecoveryApi.InspectPaths, InspectPathsAsync);
-        routes.MapPeer($"POST /{InspectPathsPath}", () => DisasterRecoveryJson.Default.PathInspection, async http =>
-            await PathInspector.InspectAsync(
-                await NodeRoutes.ReadAsync<InspectPathsRequest>(http),
-                node.Time,
-                http.RequestAborted
-            )
+        routes.MapPeer(
+            $"POST /{InspectPathsPath}",
+            () => DisasterRecoveryJson.Default.PathInspection,
+            async http =>
+                await PathInspector.InspectAsync(
+                    await NodeRoutes.ReadAsync<InspectPathsRequest>(http),
+                    node.Time,
+                    http.RequestAborted
+                )
         );
         routes.Map(DisasterRecoveryApi.FindSnapshot, FindSnapshotAsync);
         routes.Map(DisasterRecoveryApi.Probe, ProbeAsync);

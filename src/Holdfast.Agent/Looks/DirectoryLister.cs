@@ -59,7 +59,11 @@ internal static class DirectoryLister
             var firstFile = spec with { Arguments = [.. entries, "!", "-type", "d", "-printf", "f", "-quit"] };
             var found = await ProcessRunner.RunAsync(firstFile, options with { ReadOutput = null }, cancellationToken);
             hasFiles = found.Output.Length > 0;
-            var stat = new ProcessSpec("sh", ["-c", PlaceScript, "sh", path]) { WorkingDirectory = "/", User = spec.User };
+            var stat = new ProcessSpec("sh", ["-c", PlaceScript, "sh", path])
+            {
+                WorkingDirectory = "/",
+                User = spec.User,
+            };
             var measured = await ProcessRunner.RunAsync(stat, options with { ReadOutput = null }, cancellationToken);
             place = ParsePlace(measured.Output);
         }

@@ -37,7 +37,8 @@ public sealed record ReachedPoint(string Base, DateTimeOffset? LastCommit, DateT
         };
 
         long? Find(string name) => figures.TryGetValue(name, out var value) ? value : null;
-        DateTimeOffset? TimeOf(string name) => Find(name) is { } time ? DateTimeOffset.FromUnixTimeMilliseconds(time) : null;
+        DateTimeOffset? TimeOf(string name) =>
+            Find(name) is { } time ? DateTimeOffset.FromUnixTimeMilliseconds(time) : null;
         Lsn? PositionOf(string name) => Find(name) is { } position ? Lsn.Of(position) : null;
     }
 

@@ -25,7 +25,10 @@ internal sealed record ItemOrder(
             .Concat(facts.Items)
             .SelectMany(item => item.Jobs, (item, job) => (Item: item, Job: job))
             .Select((one, index) => (one.Item, one.Job, Name: $"rebuild-{facts.Manifest.ShortId}-{index + 1}"))
-        group Declare(job.Name, job.Job, job.Item.Volume?.Role, job.Item.Node) with { ServerRole = job.Item.Volume?.Role ?? job.Item.Role } by job.Item.Volume?.Role into jobs
+        group Declare(job.Name, job.Job, job.Item.Volume?.Role, job.Item.Node) with
+        {
+            ServerRole = job.Item.Volume?.Role ?? job.Item.Role,
+        } by job.Item.Volume?.Role into jobs
         let role = facts.Roles.FirstOrDefault(role => role.Name.Value == jobs.Key)
         select new ItemOrder(
             jobs.Key,

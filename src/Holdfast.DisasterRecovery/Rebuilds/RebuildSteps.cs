@@ -40,7 +40,9 @@ internal sealed class RebuildSteps(RebuildOrder order)
             yield return new("start-roles", $"Start {string.Join(", ", order.StartNext)}", (context, stop) =>
                 StartAsync(context, order.StartNext, stop)
             );
-        foreach (var step in order.Items.SelectMany(one => new ItemSteps(order.ClusterId, one).AfterStartOf(order.StartNext)))
+        foreach (
+            var step in order.Items.SelectMany(one => new ItemSteps(order.ClusterId, one).AfterStartOf(order.StartNext))
+        )
             yield return step;
         if (order.Backups.Count > 0)
             yield return new("backups", $"Resume the backup jobs {string.Join(", ", order.Backups)}", ResumeAsync)
@@ -185,7 +187,11 @@ internal sealed class RebuildSteps(RebuildOrder order)
         {
             await new RoleWatch(context, roles.Api).UntilAsync(database, AcceptsWrites, cancellationToken);
             if (order.Points?.GetValueOrDefault(database) is { } point)
-                Compare(context, point, await roles.Api.CallAsync(ReplicatedDatabaseApi.Get.At(database), cancellationToken));
+                Compare(
+                    context,
+                    point,
+                    await roles.Api.CallAsync(ReplicatedDatabaseApi.Get.At(database), cancellationToken)
+                );
         }
 
         // A synchronous primary is online before its first standby is cloned, but admits no clients until then.
@@ -196,7 +202,9 @@ internal sealed class RebuildSteps(RebuildOrder order)
     private static void Compare(DisasterRecoveryContext context, ExpectedPrimary point, ReplicatedDatabase database)
     {
         if (database.Promotions is not [.., var first])
-            context.Warn($"Database {database.Name} was stopped before it was restored. It is restored when it starts.");
+            context.Warn(
+                $"Database {database.Name} was stopped before it was restored. It is restored when it starts."
+            );
         else if (point.FindDifference(database.SystemId, first) is { } difference)
             throw new HoldfastException(
                 ErrorKind.Conflict,

@@ -27,7 +27,12 @@ internal sealed class DatabaseScenario : IDisasterScenario
                 {
                     Required = true,
                 },
-                new(Timeline, "Timeline", "PostgreSQL's timeline. The default is the one in service at that time.", "N"),
+                new(
+                    Timeline,
+                    "Timeline",
+                    "PostgreSQL's timeline. The default is the one in service at that time.",
+                    "N"
+                ),
             ]
         );
 
@@ -52,10 +57,17 @@ internal sealed class DatabaseScenario : IDisasterScenario
 
     public IReadOnlyList<ScenarioStep> StepsOf(RecoveryPlan plan) => new RewindSteps(plan).All();
 
-    public Task<string> CancelAsync(DisasterRecoveryContext context, RecoveryPlan plan, CancellationToken cancellationToken) =>
-        new RewindSteps(plan).CancelAsync(context, cancellationToken);
+    public Task<string> CancelAsync(
+        DisasterRecoveryContext context,
+        RecoveryPlan plan,
+        CancellationToken cancellationToken
+    ) => new RewindSteps(plan).CancelAsync(context, cancellationToken);
 
-    public IEnumerable<string> RunbookSection(StoredManifest manifest, IReadOnlyList<Snapshot> snapshots, RunbookVault vault) =>
+    public IEnumerable<string> RunbookSection(
+        StoredManifest manifest,
+        IReadOnlyList<Snapshot> snapshots,
+        RunbookVault vault
+    ) =>
         [
             "The cluster must have quorum. The role keeps its present data directory, and stops only for the switch.",
             "",

@@ -35,7 +35,11 @@ internal sealed record RewindOrder(
     public DateTimeOffset? LastFork { get; init; }
 
     public static RewindOrder Of(RecoveryPlan plan) =>
-        VersionedJson.Read(Encoding.UTF8.GetBytes(plan.Parameters[Key]), CurrentVersion, DisasterDocumentJson.Default.RewindOrder);
+        VersionedJson.Read(
+            Encoding.UTF8.GetBytes(plan.Parameters[Key]),
+            CurrentVersion,
+            DisasterDocumentJson.Default.RewindOrder
+        );
 
     public Dictionary<string, string> ToParameters() =>
         new() { [Key] = JsonSerializer.Serialize(this, DisasterDocumentJson.Default.RewindOrder), ["aside"] = Aside };

@@ -43,7 +43,8 @@ internal static class RewindPlanner
                     + $"The present directory is kept as {order.Aside}.",
             ],
             Warnings = [.. facts.Warnings, .. restore.Warnings, .. Warnings(facts)],
-            CancelEffect = $"Unless the restored server has passed its check, role {database.Role} returns to its "
+            CancelEffect =
+                $"Unless the restored server has passed its check, role {database.Role} returns to its "
                 + "data directory from before the rewind.",
             EstimatedSeconds = FixedSeconds + restore.Bytes / BytesPerSecond,
             Parameters = order.ToParameters(),
@@ -82,7 +83,11 @@ internal static class RewindPlanner
         var data = facts.Database.Directory;
         if (facts.Place is { IsMovable: false } || facts.Cluster.Volumes.Any(volume => volume.Path == data))
             yield return $"{data} is a mount point or a symbolic link, so it cannot be moved aside. {Manually}";
-        if (facts.Database.Logs.Any(job => job.Options.ReadsSpool && PathParts.IsIn(PathParts.Clean(job.Options.Directory), data)))
+        if (
+            facts.Database.Logs.Any(job =>
+                job.Options.ReadsSpool && PathParts.IsIn(PathParts.Clean(job.Options.Directory), data)
+            )
+        )
             yield return $"The WAL spool is inside {data}, so it would be moved aside too. {Manually}";
         if (facts.Restore?.OutsideDirectories is [_, ..] outside)
             yield return $"The database has files outside {data}: {string.Join(", ", outside)}. {Manually}";
@@ -127,7 +132,14 @@ internal static class RewindPlanner
         var lastFork = facts.Cluster.Forks?.Max(fork => (DateTimeOffset?)fork.At);
         var suffix = Digest($"{facts.Target.UtcTicks} {lastFork?.UtcTicks}");
         var (restored, id) = ($"{data}.rewind-{suffix}", restore.Base.Facts.Id);
-        var point = new DatabaseWanted(database.Name, id, facts.Target, Timeline: restore.Timeline, Base: restore.Base.Snapshot.Id, ReplaceSource: true);
+        var point = new DatabaseWanted(
+            database.Name,
+            id,
+            facts.Target,
+            Timeline: restore.Timeline,
+            Base: restore.Base.Snapshot.Id,
+            ReplaceSource: true
+        );
         var job = new RestoreJob(facts.LogJob!.Options.Vault, restored, null, [], Overwrite: false, point)
         {
             Programs = database.Bases[0].Options.Programs,
@@ -139,7 +151,10 @@ internal static class RewindPlanner
             database.Name,
             id,
             [.. ItemOrder.ServicesOf(facts.Role)],
-            ItemOrder.Declare(JobPrefixOf(database.Role) + suffix, new(description, job), database.Role) with { ServerRole = database.Role },
+            ItemOrder.Declare(JobPrefixOf(database.Role) + suffix, new(description, job), database.Role) with
+            {
+                ServerRole = database.Role,
+            },
             restored,
             $"{data}.before-rewind-{suffix}",
             [.. database.Bases.Select(one => one.Name)],
@@ -154,5 +169,6 @@ internal static class RewindPlanner
     // A role's name may already be as long as a job's can be.
     private static string JobPrefixOf(string role) => $"rewind-{Digest(role)}-";
 
-    private static string Digest(string text) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)), 0, 4);
+    private static string Digest(string text) =>
+        Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)), 0, 4);
 }

@@ -21,14 +21,22 @@ internal sealed class RewindSteps(RecoveryPlan plan)
 
     public IReadOnlyList<ScenarioStep> All()
     {
-        var (role, services, logs) = (_order.Role, string.Join(", ", _order.Services), string.Join(", ", _order.LogJobs));
+        var (role, services, logs) = (
+            _order.Role,
+            string.Join(", ", _order.Services),
+            string.Join(", ", _order.LogJobs)
+        );
         var protect = ClosingSteps.StartBackups(plan.ClusterId, _order.BaseJobs, role);
         return
         [
             Step("save", $"Save the newest log with {logs}", SaveAsync),
             Step("restore", _order.Restore.Description, RestoreAsync),
             Step("stop", $"Stop {services} of role {role}, and save the rest of the log", StopAsync),
-            Step("swap", $"Move {Point.Directory} to {_order.Aside}, and the restored directory into its place", SwapAsync) with
+            Step(
+                "swap",
+                $"Move {Point.Directory} to {_order.Aside}, and the restored directory into its place",
+                SwapAsync
+            ) with
             {
                 WarningIfPending = $"The present data is still in {Point.Directory}, or already in {_order.Aside}.",
             },
@@ -42,7 +50,10 @@ internal sealed class RewindSteps(RecoveryPlan plan)
             Step(protect.Id, $"{protect.Description}, and wait for the first", (context, services, stop) =>
                 ProtectAsync(context, services, protect, stop)
             ),
-            ClosingSteps.StartBackups(plan.ClusterId, _order.LogJobs, role) with { Id = "protect-log" },
+            ClosingSteps.StartBackups(plan.ClusterId, _order.LogJobs, role) with
+            {
+                Id = "protect-log",
+            },
             new("report", "Report what is left to do", (context, _) =>
             {
                 context.Say($"  {Kept()}");
@@ -96,7 +107,8 @@ internal sealed class RewindSteps(RecoveryPlan plan)
         return IsDone("swap") ? $"{state} Run its backups {string.Join(", ", _order.BaseJobs)}." : state;
     }
 
-    private string Kept() => $"The former data directory is kept as {_order.Aside}. Delete it when you no longer need it.";
+    private string Kept() =>
+        $"The former data directory is kept as {_order.Aside}. Delete it when you no longer need it.";
 
     private bool IsDone(string step) => plan.Steps.Any(one => one.Id == step && one.Done);
 
@@ -157,7 +169,14 @@ internal sealed class RewindSteps(RecoveryPlan plan)
             return;
         try
         {
-            await TimelineReservation.RenewAsync(context.Vault, _order.Database, _order.DatabaseId, timeline, context.Time, stop);
+            await TimelineReservation.RenewAsync(
+                context.Vault,
+                _order.Database,
+                _order.DatabaseId,
+                timeline,
+                context.Time,
+                stop
+            );
         }
         catch (HoldfastException error)
         {
@@ -179,7 +198,12 @@ internal sealed class RewindSteps(RecoveryPlan plan)
     }
 
     // A binary log is restorable only from a base backup of its own branch, so its job has to follow that.
-    private async Task ProtectAsync(DisasterRecoveryContext context, RoleServices role, ScenarioStep start, CancellationToken stop)
+    private async Task ProtectAsync(
+        DisasterRecoveryContext context,
+        RoleServices role,
+        ScenarioStep start,
+        CancellationToken stop
+    )
     {
         var job = _order.BaseJobs[0];
         if (await role.Jobs.TryRunAsync(job, () => start.RunAsync(context, stop), stop) is { } cause)
@@ -208,7 +232,10 @@ internal sealed class RewindSteps(RecoveryPlan plan)
         );
 
     private DeclaredJob Swap(string name, params string[] options) =>
-        Declare(name, new([CommandJob.OwnProgram, "database", "swap", Point.Directory, _order.Restored, _order.Aside, .. options]));
+        Declare(
+            name,
+            new([CommandJob.OwnProgram, "database", "swap", Point.Directory, _order.Restored, _order.Aside, .. options])
+        );
 
     private DeclaredJob Declare(string name, CommandJob job) =>
         ItemOrder.Declare($"{_order.Restore.Name}-{name}", new(name, job), _order.Role);

@@ -19,21 +19,37 @@ internal sealed class RewindSurvey(DisasterRecoveryContext context, Cancellation
     public async Task<RewindFacts> RunAsync(string name, DateTimeOffset target, uint? timeline)
     {
         var layout = await context.FindLocalLayoutAsync(stop)
-            ?? throw ScenarioErrors.InvalidOption(DatabaseScenario.Name, "can be rewound only on a node of its cluster.");
+            ?? throw ScenarioErrors.InvalidOption(
+                DatabaseScenario.Name,
+                "can be rewound only on a node of its cluster."
+            );
         var cluster = context.LocalAgent!;
-        var database = RoleDatabase.Find(await RoleDatabase.ListJobsAsync(cluster, stop), name) ?? throw RoleDatabase.NotFound(name);
+        var database = RoleDatabase.Find(await RoleDatabase.ListJobsAsync(cluster, stop), name)
+            ?? throw RoleDatabase.NotFound(name);
         if (timeline is not null && database.Engine.UsesBinaryLog)
-            throw ScenarioErrors.InvalidOption(DatabaseScenario.Timeline, $"does not apply to {database.Engine.Title}.");
+            throw ScenarioErrors.InvalidOption(
+                DatabaseScenario.Timeline,
+                $"does not apply to {database.Engine.Title}."
+            );
         var role = await cluster.CallAsync(RoleApi.Get.At(database.Role), stop);
         var jobs = await cluster.CallAsync(JobApi.List, stop);
         var log = database.Logs.FirstOrDefault(job =>
             DisasterRecoveryContext.Normalize(job.Options.Vault.Location) == context.VaultLocation
         );
         var last = jobs.FirstOrDefault(job => job.Name == log?.Name)?.Last;
-        RewindFacts facts = new(layout, database, ClusterRoles.Parse(role.Declaration), role.Summary, target, context.Time.GetUtcNow())
+        RewindFacts facts = new(
+            layout,
+            database,
+            ClusterRoles.Parse(role.Declaration),
+            role.Summary,
+            target,
+            context.Time.GetUtcNow()
+        )
         {
             LogJob = log,
-            SavedUntil = last is null ? null : DatabaseJob.SavedBy(last.State, last.Started, last.Figures, log!.Options.Vault),
+            SavedUntil = last is null
+                ? null
+                : DatabaseJob.SavedBy(last.State, last.Started, last.Figures, log!.Options.Vault),
             Place = await FindPlaceAsync(cluster, role.Summary, database.Directory),
             Jobs = [.. jobs.Select(job => job.Name)],
         };
@@ -58,7 +74,10 @@ internal sealed class RewindSurvey(DisasterRecoveryContext context, Cancellation
         if ((await cluster.CallAsync(probe, new(data), stop)).Place is { } place)
             return place;
         return (await cluster.CallAsync(probe, new(PathParts.Parent(data)), stop)).Place is { } parent
-            ? parent with { IsMovable = true }
+            ? parent with
+            {
+                IsMovable = true,
+            }
             : null;
     }
 
@@ -67,7 +86,8 @@ internal sealed class RewindSurvey(DisasterRecoveryContext context, Cancellation
         var (name, time) = (facts.Database.Name, facts.Target);
         var all = DatabaseCatalog.Of(await context.SnapshotsAsync(stop));
         var selector = context.SelectorFor(facts.Cluster);
-        var bases = all.Where(one => one.IsBase && one.Facts.Name == name && !selector.IsOfOtherCluster(one.Snapshot)).ToList();
+        var bases = all.Where(one => one.IsBase && one.Facts.Name == name && !selector.IsOfOtherCluster(one.Snapshot))
+            .ToList();
         if (bases is not [.., var newest])
             return facts with { Refusal = $"The vault has no base backup of database {name}." };
 
@@ -78,7 +98,8 @@ internal sealed class RewindSurvey(DisasterRecoveryContext context, Cancellation
         if (usable.Count == 0)
             return facts with
             {
-                Refusal = $"No base backup of database {name} leads to {Phrases.Instant(time)}. "
+                Refusal =
+                    $"No base backup of database {name} leads to {Phrases.Instant(time)}. "
                     + $"The oldest one ends at {Phrases.Instant(EndOf(bases[0]))}.",
             };
 
@@ -86,7 +107,12 @@ internal sealed class RewindSurvey(DisasterRecoveryContext context, Cancellation
         var request = new DatabaseRestoreRequest
         {
             Vault = context.Vault,
-            Chain = [.. DatabaseCatalog.ChainOf(all, name, newest.Facts.Id).Where(one => !one.IsBase || usable.Contains(one))],
+            Chain =
+            [
+                .. DatabaseCatalog
+                    .ChainOf(all, name, newest.Facts.Id)
+                    .Where(one => !one.IsBase || usable.Contains(one)),
+            ],
             Folder = "/nonexistent/data",
             ReplaceSource = true,
             DryRun = true,
@@ -94,8 +120,19 @@ internal sealed class RewindSurvey(DisasterRecoveryContext context, Cancellation
         var keys = SnapshotSelector.ForkKeysOf(name, usable[^1].Snapshot.Facts);
         facts = facts with
         {
-            Recoveries = [.. selector.Forks.Of(keys).Select(fork => fork.At).Where(at => at > EndOf(usable[^1])).Order()],
-            Warnings = [.. selector.SkipWarnings(bases.Select(one => one.Snapshot).Where(one => one.Time > usable[^1].Snapshot.Time && one.Time <= time), $"database {name}")],
+            Recoveries =
+            [
+                .. selector.Forks.Of(keys).Select(fork => fork.At).Where(at => at > EndOf(usable[^1])).Order(),
+            ],
+            Warnings =
+            [
+                .. selector.SkipWarnings(
+                    bases
+                        .Select(one => one.Snapshot)
+                        .Where(one => one.Time > usable[^1].Snapshot.Time && one.Time <= time),
+                    $"database {name}"
+                ),
+            ],
         };
         try
         {
@@ -112,6 +149,12 @@ internal sealed class RewindSurvey(DisasterRecoveryContext context, Cancellation
         }
 
         Task<RestoredDatabase> PlanAsync(RecoveryTarget end) =>
-            engine.RestoreAsync(request with { Target = end with { Timeline = timeline, InServiceAt = timeline is null ? time : null } }, stop);
+            engine.RestoreAsync(
+                request with
+                {
+                    Target = end with { Timeline = timeline, InServiceAt = timeline is null ? time : null },
+                },
+                stop
+            );
     }
 }

@@ -26,7 +26,9 @@ internal sealed record RoleDatabase(
     public static async Task<List<StandaloneJob>> ListJobsAsync(IClusterClient cluster, CancellationToken stop)
     {
         List<StandaloneJob> jobs = [];
-        foreach (var job in (await cluster.CallAsync(JobApi.List, stop)).Where(one => one.Kind == DatabaseJob.Kind.Name))
+        foreach (
+            var job in (await cluster.CallAsync(JobApi.List, stop)).Where(one => one.Kind == DatabaseJob.Kind.Name)
+        )
         {
             var spec = ClusterRoles.Parse((await cluster.CallAsync(RoleApi.Get.At(job.Name), stop)).Declaration);
             if (StartRules.OptionsOf(spec) is DatabaseJob { Role: null } options)
@@ -44,7 +46,10 @@ internal sealed record RoleDatabase(
         var matches = all.FindAll(job => !job.IsLog && (job.Options.Name == name || job.Role == name));
         if (matches.Exists(job => job.Options.Name == name && job.Role == name))
             matches.RemoveAll(job => job.Options.Name != name);
-        if (matches.DistinctBy(job => (job.Options.Name, job.Role, PathParts.Clean(job.Options.Directory))).ToList() is [_, _, ..] several)
+        if (
+            matches.DistinctBy(job => (job.Options.Name, job.Role, PathParts.Clean(job.Options.Directory))).ToList()
+            is [_, _, ..] several
+        )
             throw new HoldfastException(
                 ErrorKind.Conflict,
                 "database.ambiguous",

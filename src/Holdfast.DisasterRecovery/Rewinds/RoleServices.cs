@@ -7,7 +7,12 @@ using Holdfast.DisasterRecovery.Storage;
 namespace Holdfast.DisasterRecovery.Rewinds;
 
 /// <summary>Stops and starts the services of a role, whose disks stay mounted for jobs. It is idempotent.</summary>
-internal sealed class RoleServices(DisasterRecoveryContext context, ClusterRoles roles, string role, IReadOnlyList<string> services)
+internal sealed class RoleServices(
+    DisasterRecoveryContext context,
+    ClusterRoles roles,
+    string role,
+    IReadOnlyList<string> services
+)
 {
     public IClusterClient Api => roles.Api;
 
@@ -16,7 +21,10 @@ internal sealed class RoleServices(DisasterRecoveryContext context, ClusterRoles
     /// <summary>Leaves a running role alone. Of any other, it starts only the disks.</summary>
     public async Task MountAsync(CancellationToken stop)
     {
-        if ((await Api.CallAsync(RoleApi.Get.At(role), stop)).Summary is not { State: "online", Desired: DesiredState.Online })
+        if (
+            (await Api.CallAsync(RoleApi.Get.At(role), stop)).Summary
+            is not { State: "online", Desired: DesiredState.Online }
+        )
             await StopAsync(stop);
     }
 
@@ -44,12 +52,22 @@ internal sealed class RoleServices(DisasterRecoveryContext context, ClusterRoles
     public async Task DeleteJobAsync(string job, CancellationToken stop)
     {
         await roles.CallIfPresentAsync(RoleApi.Delete.At(job), stop);
-        await Retry.WhileAsync(context, Retry.OutageLimit, error => error.Code == "role.being-deleted", RequireGoneAsync, stop);
+        await Retry.WhileAsync(
+            context,
+            Retry.OutageLimit,
+            error => error.Code == "role.being-deleted",
+            RequireGoneAsync,
+            stop
+        );
 
         async Task RequireGoneAsync()
         {
             if ((await Api.CallAsync(JobApi.List, stop)).Any(one => one.Name == job))
-                throw new HoldfastException(ErrorKind.Conflict, "role.being-deleted", $"Job {job} is still being deleted.");
+                throw new HoldfastException(
+                    ErrorKind.Conflict,
+                    "role.being-deleted",
+                    $"Job {job} is still being deleted."
+                );
         }
     }
 

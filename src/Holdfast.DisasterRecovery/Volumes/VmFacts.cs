@@ -49,7 +49,8 @@ internal sealed record VmFacts(ClusterLayout Cluster, LayoutVm Vm, RoleSummary R
         Volumes.Select(volume => ForkHistory.KeyOfVolume(volume.Id)).Concat(Hosts.Select(ForkHistory.KeyOfHost));
 
     /// <summary>Gets the backing files that the snapshot's disks need.</summary>
-    public IEnumerable<string> BackingFiles => Stored.Values.Select(file => file.BackingFile).OfType<string>().Distinct();
+    public IEnumerable<string> BackingFiles =>
+        Stored.Values.Select(file => file.BackingFile).OfType<string>().Distinct();
 
     public LayoutVolume? VolumeOf(string path) =>
         Cluster

@@ -83,11 +83,20 @@ internal sealed class VmJobs(string clusterId, VmOrder order)
         var names = Restores.Concat([Erase, Replace, Discard]).Select(job => job.Name).ToList();
         foreach (var name in names)
             await roles.CallIfPresentAsync(RoleApi.Delete.At(name), stop);
-        await Retry.WhileAsync(context, Retry.OutageLimit, error => error.Code == "role.being-deleted", RequireGoneAsync, stop);
+        await Retry.WhileAsync(
+            context,
+            Retry.OutageLimit,
+            error => error.Code == "role.being-deleted",
+            RequireGoneAsync,
+            stop
+        );
 
         async Task RequireGoneAsync()
         {
-            if ((await roles.Api.CallAsync(JobApi.List, stop)).FirstOrDefault(job => names.Contains(job.Name)) is { } left)
+            if (
+                (await roles.Api.CallAsync(JobApi.List, stop)).FirstOrDefault(job => names.Contains(job.Name)) is
+                { } left
+            )
                 throw new HoldfastException(
                     ErrorKind.Conflict,
                     "role.being-deleted",
@@ -117,7 +126,8 @@ internal sealed class VmJobs(string clusterId, VmOrder order)
     private DeclaredJob Declare(string purpose, string description, IWritableJob options)
     {
         var effect = string.Join('\0', [order.Source, order.Kept, order.Node, .. order.Files]);
-        var name = $"recover-vm-{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(effect)), 0, 4)}-{purpose}";
+        var name =
+            $"recover-vm-{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(effect)), 0, 4)}-{purpose}";
         return ItemOrder.Declare(name, new(description, options), role: null, order.Node);
     }
 }

@@ -33,7 +33,10 @@ internal static class VmPlanner
         if (options.Undo is not { } undo)
             return;
         if (options.Snapshot is not null || hasAsOf || options.NoSafetyCopy)
-            throw ScenarioErrors.InvalidOption("undo", "cannot be combined with --snapshot, --as-of or --no-safety-copy.");
+            throw ScenarioErrors.InvalidOption(
+                "undo",
+                "cannot be combined with --snapshot, --as-of or --no-safety-copy."
+            );
         if (!Regex.IsMatch(undo, $@"^{Regex.Escape(role)}-[0-9]{{1,9}}\z"))
             throw ScenarioErrors.InvalidOption("undo", $"must be a name that a recovery printed, such as {role}-1.");
     }
@@ -68,21 +71,17 @@ internal static class VmPlanner
             : $" The present files are kept in {string.Join(", ", VmFiles.DirectoriesOf(order.Files, order.Kept!))}.";
         plan = plan with
         {
-            Overwrites =
-            [
-                $"{string.Join(", ", order.Files)}. The VM goes back to {Phrases.Instant(point)}.{present}",
-            ],
+            Overwrites = [$"{string.Join(", ", order.Files)}. The VM goes back to {Phrases.Instant(point)}.{present}"],
             Warnings = [.. plan.Warnings, .. VmChecks.Warnings(facts, order)],
             EstimatedSeconds = Math.Ceiling(RestartSeconds + (plan.Snapshots.Sum(one => one.Bytes) / BytesPerSecond)),
             CancelEffect = order is { Restore: not null, Kept: not null }
-                ? "Unless the VM's files were already replaced, the restored copies are deleted and the VM stays as it was."
+                ? "Until the VM's files are replaced, cancelling deletes the restored copies and leaves the VM as it was."
                 : null,
             Parameters = order.ToParameters(),
         };
         var fork = new RecoveryFork([.. facts.Containers.Select(key => ForkHistory.KeyOfVm(order.Role, key))], point);
-        var jobs = facts.Volumes.Count > 0
-            ? facts.Volumes.SelectMany(volume => volume.BackupJobs ?? [])
-            : facts.Vm.BackupJobs;
+        var jobs =
+            facts.Volumes.Count > 0 ? facts.Volumes.SelectMany(volume => volume.BackupJobs ?? []) : facts.Vm.BackupJobs;
         return VolumeClosing.AddTo(plan, fork, jobs);
     }
 

@@ -59,7 +59,11 @@ internal sealed class VmSteps(RecoveryPlan plan, VmOrder order)
                     Task.FromResult(order.IsUndoable ? UndoCommand.OfVm(context, _role, order.Kept!) : null),
                 WarningIfPending = $"If VM {_role} was stopped, it stays so until you resume or cancel the recovery.",
             },
-            new(VolumeClosing.StartStepId, order.Restart ? $"Start VM {_role}" : $"Leave VM {_role} stopped", StartAsync),
+            new(
+                VolumeClosing.StartStepId,
+                order.Restart ? $"Start VM {_role}" : $"Leave VM {_role} stopped",
+                StartAsync
+            ),
             new("clean", "Delete the jobs of this recovery", CleanAsync),
         ];
     }
@@ -136,7 +140,11 @@ internal sealed class VmSteps(RecoveryPlan plan, VmOrder order)
         return (await InspectAsync(cluster, order.Node, kept, stop)).Any(one => one.Kind != PathKind.Missing);
     }
 
-    private async Task<string> DiscardAsync(DisasterRecoveryContext context, IClusterClient cluster, CancellationToken stop)
+    private async Task<string> DiscardAsync(
+        DisasterRecoveryContext context,
+        IClusterClient cluster,
+        CancellationToken stop
+    )
     {
         var manually = $"Delete the unused files in {_jobs.ListOf(order.Source)}.";
         if (!await IsNodeUpAsync(cluster, stop))
@@ -157,7 +165,9 @@ internal sealed class VmSteps(RecoveryPlan plan, VmOrder order)
     }
 
     private async Task<bool> IsNodeUpAsync(IClusterClient cluster, CancellationToken stop) =>
-        (await cluster.CallAsync(ClusterApi.Get, stop)).Nodes.Any(node => node.Name == order.Node && node.State == "up");
+        (await cluster.CallAsync(ClusterApi.Get, stop)).Nodes.Any(node =>
+            node.Name == order.Node && node.State == "up"
+        );
 
     private static async Task<IReadOnlyList<PathFacts>> InspectAsync(
         IClusterClient cluster,

@@ -72,11 +72,7 @@ internal sealed class VmSurvey(DisasterRecoveryContext context, IClusterClient c
 
         var owners = new OwnerQueries(context, cluster, nodes, token);
         var able = (await owners.AskAsync(node => InspectAsync(node, paths), _problems))
-            .Select(one => facts with
-            {
-                Node = one.Node,
-                Present = one.Answer.Paths.ToDictionary(path => path.Path),
-            })
+            .Select(one => facts with { Node = one.Node, Present = one.Answer.Paths.ToDictionary(path => path.Path) })
             .Where(VmPlanner.HasStorage)
             .ToList();
         if (able.Count == 0)

@@ -139,9 +139,9 @@ internal sealed class VolumeScenario : IDisasterScenario
             "   an earlier snapshot with `--snapshot ID`.",
             "2. Run it without `--dry-run`, and confirm. If it is interrupted, run it again.",
             "3. Check the roles with `holdfast cluster status`.",
-            .. (manifest.Layout.VirtualMachines ?? []).Take(1).SelectMany(vm =>
-                (string[])["", $"To recover only one VM, name its role: `holdfast recover volume {vm.Role} {vault.OnNode}`"]
-            ),
+            .. manifest.Layout.VirtualMachines is null
+                ? []
+                : (string[])["", "To recover only one VM, name its role instead of the volume."],
             .. manifest.Layout.Volumes.SelectMany(volume =>
                 RunbookEntry(
                     volume,

@@ -50,7 +50,11 @@ internal sealed class VolumeSurvey(
         var (local, choice) = (await context.FindLocalLayoutAsync(cancellationToken), context.ClusterChoice);
         if (
             local is not null
-            && (choice is null ? local.Volumes.Count > 0 || local.VirtualMachines is [_, ..] : choice == local.Name || choice == local.Id)
+            && (
+                choice is null
+                    ? local.Volumes.Count > 0 || local.VirtualMachines is [_, ..]
+                    : choice == local.Name || choice == local.Id
+            )
         )
             return local.Id;
         return await context.Manifests.FindClusterAsync(choice, context.Time.GetUtcNow(), cancellationToken)

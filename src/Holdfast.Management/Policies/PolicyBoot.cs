@@ -49,7 +49,7 @@ internal static class PolicyBoot
             );
     }
 
-    /// <summary>Returns a warning for each VM role whose disks the policy backs up, and which it does not boot.</summary>
+    /// <summary>Returns a warning for each VM role that the policy backs up and does not boot.</summary>
     public static IEnumerable<PolicyProblem> FindUnbootedVms(
         Policy policy,
         IReadOnlyCollection<ProtectedThing> items,

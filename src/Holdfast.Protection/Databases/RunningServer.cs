@@ -43,7 +43,8 @@ public static class RunningServer
     // A restored control file says "in production" until the recovery begins, so the signal file is read first.
     private static bool IsReady(string data) =>
         DataDirectories.EngineOf(data) == DataDirectories.Postgres
-            ? !File.Exists(Path.Combine(data, "recovery.signal")) && ControlHeader.TryRead(data) is { IsInProduction: true }
+            ? !File.Exists(Path.Combine(data, "recovery.signal"))
+                && ControlHeader.TryRead(data) is { IsInProduction: true }
             : ServerSocket.Find(data) is not null;
 
     private static bool IsLocked(string path)

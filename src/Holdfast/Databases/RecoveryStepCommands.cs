@@ -42,12 +42,31 @@ internal static class RecoveryStepCommands
     public static Verb AwaitStart()
     {
         var data = new Argument<string>("DIRECTORY") { Description = "The restored data directory." };
-        var timeline = new Option<uint?>("--timeline") { Description = "The timeline that it must start.", HelpName = "N" };
-        var after = new Option<ulong>("--after") { Description = "The WAL position that it must replay.", HelpName = "N" };
-        var by = new Option<ulong?>("--by") { Description = "The WAL position that it must not replay.", HelpName = "N" };
+        var timeline = new Option<uint?>("--timeline")
+        {
+            Description = "The timeline that it must start.",
+            HelpName = "N",
+        };
+        var after = new Option<ulong>("--after")
+        {
+            Description = "The WAL position that it must replay.",
+            HelpName = "N",
+        };
+        var by = new Option<ulong?>("--by")
+        {
+            Description = "The WAL position that it must not replay.",
+            HelpName = "N",
+        };
         var optional = new Option<bool>("--may-stay-stopped") { Description = "Only warn if no server starts." };
         const string Help = "Wait for a restored server and check its point (internal; started by a recovery).";
-        var verb = new Verb("await-start", Help, "holdfast database await-start /srv/data") { data, timeline, after, by, optional };
+        var verb = new Verb("await-start", Help, "holdfast database await-start /srv/data")
+        {
+            data,
+            timeline,
+            after,
+            by,
+            optional,
+        };
         verb.Hidden = true;
         return verb.Does(
             async (run, stop) =>
@@ -57,12 +76,21 @@ internal static class RecoveryStepCommands
                 {
                     var finding = $"No server runs on '{directory}', so its point is not checked.";
                     if (!run.Get(optional))
-                        throw new HoldfastException(ErrorKind.Conflict, "database.recovery-failed", finding, "Read the role's log.");
+                        throw new HoldfastException(
+                            ErrorKind.Conflict,
+                            "database.recovery-failed",
+                            finding,
+                            "Read the role's log."
+                        );
                     run.Report.Warn(finding);
                 }
                 else if (run.Get(timeline) is { } number)
                 {
-                    var promotion = new Promotion(number, new(run.Get(after)), run.Get(by) is { } end ? new Lsn(end) : null);
+                    var promotion = new Promotion(
+                        number,
+                        new(run.Get(after)),
+                        run.Get(by) is { } end ? new Lsn(end) : null
+                    );
                     var fork = promotion.Require(RunningServer.ReadHistory(directory, number));
                     run.Report.Line($"The server started timeline {number} at {fork}, as planned.");
                 }

@@ -97,14 +97,19 @@ internal static class RecoverCommands
                         DryRun.Show(
                             run,
                             $"Would give up this recovery and unpin its snapshots: {plan.Title}.",
-                            plan.CancelEffect ?? $"{plan.Steps.Count(step => step.Done)} of its {plan.Steps.Count} steps are done and would not be undone."
+                            plan.CancelEffect
+                                ?? $"{plan.Steps.Count(step => step.Done)} of its {plan.Steps.Count} steps are done and would not be undone."
                         );
                         return;
                     }
 
                     using var exclusive = journals.Lock();
                     var journal = journals.RequireCurrent();
-                    Confirmation.Ask(run, yes, $"{journal.Plan.CancelEffect} {journal.Plan.Title}: give up this recovery?".TrimStart());
+                    Confirmation.Ask(
+                        run,
+                        yes,
+                        $"{journal.Plan.CancelEffect} {journal.Plan.Title}: give up this recovery?".TrimStart()
+                    );
                     shared.DefaultToVaultOf(journal);
                     await shared.UseAsync(run, CancelAsync, stop);
 

@@ -28,11 +28,18 @@ internal sealed class ScenarioCommand(IDisasterScenario scenario, Option<bool>? 
         return _shared
             .AddTo(verb)
             .Destructive()
-            .Does((run, stop) => _shared.UseAsync(run, context => RunAsync(run, context, ReadOptions(run), stop), stop));
+            .Does(
+                (run, stop) => _shared.UseAsync(run, context => RunAsync(run, context, ReadOptions(run), stop), stop)
+            );
     }
 
     /// <summary>Runs the scenario for another command, with the vault of a job.</summary>
-    public async Task RunAsync(Invocation run, JobVault vault, Dictionary<string, string> options, CancellationToken stop)
+    public async Task RunAsync(
+        Invocation run,
+        JobVault vault,
+        Dictionary<string, string> options,
+        CancellationToken stop
+    )
     {
         await _shared.SelectVaultAsync(run, vault, stop);
         await _shared.UseAsync(run, context => RunAsync(run, context, options, stop), stop);
@@ -76,7 +83,12 @@ internal sealed class ScenarioCommand(IDisasterScenario scenario, Option<bool>? 
             .Where(reader => reader.Value(run) is not null)
             .ToDictionary(reader => reader.Key, reader => reader.Value(run)!);
 
-    private async Task RunAsync(Invocation run, DisasterRecoveryContext context, Dictionary<string, string> options, CancellationToken cancellationToken)
+    private async Task RunAsync(
+        Invocation run,
+        DisasterRecoveryContext context,
+        Dictionary<string, string> options,
+        CancellationToken cancellationToken
+    )
     {
         var runner = new DisasterRecoveryRunner(context, RecoverOptions.Journals(run, _journal));
         if (run.IsDryRun)

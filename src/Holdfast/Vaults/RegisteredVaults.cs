@@ -61,7 +61,10 @@ internal static class RegisteredVaults
         }
 
         return registration is null
-            ? written with { Password = PasswordSource.OfFile(run, written.Origin, vault.PasswordFile) }
+            ? written with
+            {
+                Password = PasswordSource.OfFile(run, written.Origin, vault.PasswordFile),
+            }
             : await SelectAsync(run, selector, written, registration, cancellationToken);
     }
 

@@ -52,7 +52,11 @@ public sealed class VmRecoveryTests(ManagedNodesWithDiskAndSpare lab)
                 shared-volumes: [{{LabVolume.Name}}]
                 resources:
                   guest:
-                    { type: virtual-machine, disks: [{{Top}}/shop.raw, "{{Data}}", {{Spare}}], memory: 16M, cpus: 1, accel: tcg }
+                    type: virtual-machine
+                    disks: [{{Top}}/shop.raw, "{{Data}}", {{Spare}}]
+                    memory: 16M
+                    cpus: 1
+                    accel: tcg
               mail:
                 shared-volumes: [{{LabVolume.Name}}]
                 resources:
@@ -130,8 +134,17 @@ public sealed class VmRecoveryTests(ManagedNodesWithDiskAndSpare lab)
 
         Assert.Contains("is in use", await Cluster.RefusedAsync(A, 4, "recover.blocked", Recover("shop", "--yes")));
         var jobs = (await Cluster.CommandAsync(A, "job", "list")).Split();
-        await Cluster.CommandAsync(A, "role", "stop", jobs.First(word => word.EndsWith("-replace", StringComparison.Ordinal)), "--wait");
-        Assert.Contains("was stopped before", await Cluster.RefusedAsync(A, 4, "recover.blocked", Recover("shop", "--yes")));
+        await Cluster.CommandAsync(
+            A,
+            "role",
+            "stop",
+            jobs.First(word => word.EndsWith("-replace", StringComparison.Ordinal)),
+            "--wait"
+        );
+        Assert.Contains(
+            "was stopped before",
+            await Cluster.RefusedAsync(A, 4, "recover.blocked", Recover("shop", "--yes"))
+        );
         Assert.Contains("are unchanged", await A.ShellAsync($"holdfast recover cancel --yes {Vault}"));
         Assert.Equal("", await A.ShellAsync($"find {Top} -path '*/holdfast-recovery/*'"));
         await HoldsAsync(Data, pattern: 2);
@@ -235,7 +248,10 @@ public sealed class VmRecoveryTests(ManagedNodesWithDiskAndSpare lab)
     }
 
     private async Task HoldsAsync(string disk, int pattern) =>
-        Assert.StartsWith("read 1048576/1048576", await A.ShellAsync($"qemu-io -r -U -c 'read -P {pattern} 1M 1M' '{disk}'"));
+        Assert.StartsWith(
+            "read 1048576/1048576",
+            await A.ShellAsync($"qemu-io -r -U -c 'read -P {pattern} 1M 1M' '{disk}'")
+        );
 
     private async Task RunsAsync(string vm, int boots)
     {
@@ -246,6 +262,8 @@ public sealed class VmRecoveryTests(ManagedNodesWithDiskAndSpare lab)
         Assert.Equal((boots, 0), (guest.Boots, guest.Conflicts));
 
         async Task<CountingGuest> ReadAsync() =>
-            CountingGuest.Parse(Convert.FromBase64String(await owner.ShellAsync($"head -c 1024 {Top}/{vm}.raw | base64")));
+            CountingGuest.Parse(
+                Convert.FromBase64String(await owner.ShellAsync($"head -c 1024 {Top}/{vm}.raw | base64"))
+            );
     }
 }

@@ -293,7 +293,15 @@ public sealed class RestorePointTests
         _world.Resource("shop", "guest", "virtual-machine", "disks=/srv/shop/a.raw");
         var levels = new Dictionary<string, string> { ["/srv/shop/a.raw"] = "crash" };
         foreach (var age in (int[])[5, 2])
-            _world.Snapshot(new() { Consistency = "live", PathConsistency = levels, Volumes = ["shop/data"] }, hoursAgo: age);
+            _world.Snapshot(
+                new()
+                {
+                    Consistency = "live",
+                    PathConsistency = levels,
+                    Volumes = ["shop/data"],
+                },
+                hoursAgo: age
+            );
         var now = CoverageWorld.Now;
 
         _world.Forks.Add(new(["vm:shop@volume:shop/data"], now.AddHours(-5)) { At = now.AddHours(-1) });

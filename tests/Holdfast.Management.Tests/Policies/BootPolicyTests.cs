@@ -45,7 +45,14 @@ public sealed class BootPolicyTests
             """;
         var yaml = (Header + Items + Verify + "boot: on }").Replace("[main]", "[office]", StringComparison.Ordinal);
         var roles = PolicySamples.Schema.Read(Guests, "vms.yaml", null).Roles;
-        var planner = new PolicyPlanner([], [PolicySamples.Office], PolicySamples.Inventory, PolicySamples.Schema, true, true);
+        var planner = new PolicyPlanner(
+            [],
+            [PolicySamples.Office],
+            PolicySamples.Inventory,
+            PolicySamples.Schema,
+            true,
+            true
+        );
 
         var batch = planner.Plan([.. PolicyText.Read(yaml, "p.yaml").Policies], ItemHistories.Empty, [.. roles]);
 

@@ -50,7 +50,10 @@ public sealed class DataDirectorySwapTests : IDisposable
 
     [Fact]
     public void A_mount_point_cannot_be_moved() =>
-        Assert.Contains("mount point", Assert.Throws<HoldfastException>(() => DataDirectorySwap.RequireMovable("/proc")).Message);
+        Assert.Contains(
+            "mount point",
+            Assert.Throws<HoldfastException>(() => DataDirectorySwap.RequireMovable("/proc")).Message
+        );
 
     [Theory]
     [InlineData(null, false)]
@@ -75,7 +78,9 @@ public sealed class DataDirectorySwapTests : IDisposable
     private async Task<string> RefusalAsync()
     {
         Create(Restored, "restored");
-        var error = await Assert.ThrowsAsync<HoldfastException>(() => DataDirectorySwap.RunAsync(Data, Restored, Aside, default));
+        var error = await Assert.ThrowsAsync<HoldfastException>(() =>
+            DataDirectorySwap.RunAsync(Data, Restored, Aside, default)
+        );
         Assert.Equal("present", Read(Data));
         return error.Message;
     }

@@ -97,8 +97,9 @@ internal sealed record BinlogRestorePlan(DatabaseSnapshot Base, List<StoredRange
     public ReplayEnd EndAt(StagedTransaction? last)
     {
         // As in Wants, no commit is later than the snapshot that holds it.
-        var saved = Path.Find(stored => stored.Range.Start.File == last?.File && stored.Range.To >= last.Logged.End)
-            ?.Entry.Snapshot.Time;
+        var saved = Path.Find(stored =>
+            stored.Range.Start.File == last?.File && stored.Range.To >= last.Logged.End
+        )?.Entry.Snapshot.Time;
         var until = Path.Select(stored => stored.Entry).Append(Base).Max(BinlogFacts.TimeOf);
         return new(saved < last?.Logged.Time ? saved : last?.Logged.Time, until);
     }

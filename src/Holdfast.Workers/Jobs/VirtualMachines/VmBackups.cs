@@ -43,7 +43,9 @@ internal sealed class VmBackups(VaultRepository vault, WorkerAssignment assignme
             .VirtualMachines.SelectMany(vm => vm.Disks.Append(vm.UefiVariables).OfType<string>())
             .Select(file => Path.Join(PathParts.Parent(PathParts.Clean(file)), LayoutVm.RecoveryDirectory))
             .Distinct()
-            .Where(directory => sources.Any(source => PathParts.IsIn(PathParts.Parent(directory), PathParts.Clean(source))))
+            .Where(directory =>
+                sources.Any(source => PathParts.IsIn(PathParts.Parent(directory), PathParts.Clean(source)))
+            )
             .Where(Directory.Exists)
             .ToList();
         directories.ForEach(directory => talk.Log($"{directory} is excluded: it holds what VM recoveries have kept"));

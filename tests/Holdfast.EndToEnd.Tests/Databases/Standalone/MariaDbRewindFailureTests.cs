@@ -31,7 +31,8 @@ public sealed class MariaDbRewindFailureTests(MariaDbLab lab) : IClassFixture<Ma
         Assert.Equal("1,2", await lab.RowsAsync());
 
         await lab.RunAsync("rm /srv/refused; holdfast role stop shop --wait");
-        var request = $$""" "scenario": "database", "vault": "main", "options": {"database": "shop", "as-of": "{{time}}"} """;
+        var request =
+            $$""" "scenario": "database", "vault": "main", "options": {"database": "shop", "as-of": "{{time}}"} """;
         var fingerprint = (await PostAsync("plan", request)).GetProperty("plan").Text("fingerprint");
         await PostAsync("start", $"{request}, \"fingerprint\": \"{fingerprint}\"");
         await lab.AwaitRecoveryJobAsync();

@@ -16,7 +16,8 @@ public sealed class MySqlRewindTests(MySqlRewindTests.MySqlLab lab) : IClassFixt
 
     public sealed class MySqlClusterFactAttribute : FactAttribute
     {
-        public MySqlClusterFactAttribute() => Skip = IsInstalled ? ClusterFactAttribute.Problem : $"MySQL is not in {Programs}.";
+        public MySqlClusterFactAttribute() =>
+            Skip = IsInstalled ? ClusterFactAttribute.Problem : $"MySQL is not in {Programs}.";
     }
 
     public sealed class MySqlLab : ShopLab
@@ -34,7 +35,8 @@ public sealed class MySqlRewindTests(MySqlRewindTests.MySqlLab lab) : IClassFixt
 
         protected override bool HasDisk => false;
 
-        protected override string ClientOf(string data) => $"{Programs}/mysql --no-defaults --socket={data}/mysql.sock -BNe";
+        protected override string ClientOf(string data) =>
+            $"{Programs}/mysql --no-defaults --socket={data}/mysql.sock -BNe";
 
         protected override Task FinishAsync() => IsInstalled ? base.FinishAsync() : Task.CompletedTask;
     }

@@ -25,5 +25,8 @@ public sealed class PostgresLab : ShopLab
     protected override string ClientOf(string data) => $"runuser -u postgres -- psql -h {data} -XAtc";
 
     protected override Task AwaitCopyAsync() =>
-        UntilAsync(async () => await QueryAsync("select pg_is_in_recovery()", "/srv/copy") == "f", "the copy is promoted");
+        UntilAsync(
+            async () => await QueryAsync("select pg_is_in_recovery()", "/srv/copy") == "f",
+            "the copy is promoted"
+        );
 }

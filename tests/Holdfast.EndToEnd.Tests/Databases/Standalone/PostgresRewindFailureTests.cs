@@ -32,7 +32,9 @@ public sealed class PostgresRewindFailureTests(PostgresLab lab) : IClassFixture<
 
         await lab.InsertAsync(5);
         await lab.SaveLogAsync();
-        await lab.RunAsync($"holdfast role stop shop --wait; mount /dev/shared/shop /mnt; rm -r /mnt/data; umount /mnt");
+        await lab.RunAsync(
+            $"holdfast role stop shop --wait; mount /dev/shared/shop /mnt; rm -r /mnt/data; umount /mnt"
+        );
         await lab.RefusalAsync("holdfast role start shop --wait");
         Assert.Contains("Choose one with --timeline", await lab.RefusalAsync(Rewind(third)));
         await lab.RunAsync($"{Rewind(third)} --timeline 1");

@@ -67,7 +67,9 @@ public abstract class ShopLab() : ClusterFixture(["a"], profile: "wan")
     public async Task SaveLogAsync()
     {
         var jobs = (await Cluster.SeeAsync(this["a"], "jobs")).EnumerateArray().Select(job => job.Text("name"));
-        await RunAsync($"holdfast job run {jobs.Single(name => name.EndsWith("-log", StringComparison.Ordinal))} --wait");
+        await RunAsync(
+            $"holdfast job run {jobs.Single(name => name.EndsWith("-log", StringComparison.Ordinal))} --wait"
+        );
     }
 
     public async Task AwaitRecoveryJobAsync()
@@ -77,7 +79,10 @@ public abstract class ShopLab() : ClusterFixture(["a"], profile: "wan")
         Assert.True(run.Text("state") == "completed", run.GetRawText());
 
         async Task<bool> HasEndedAsync() =>
-            (await Cluster.SeeAsync(this["a"], "jobs")).EnumerateArray().Single(job => job.Text("kind") == "recover").TryGetProperty("last", out run)
+            (await Cluster.SeeAsync(this["a"], "jobs"))
+                .EnumerateArray()
+                .Single(job => job.Text("kind") == "recover")
+                .TryGetProperty("last", out run)
             && run.ValueKind == JsonValueKind.Object;
     }
 
@@ -110,7 +115,9 @@ public abstract class ShopLab() : ClusterFixture(["a"], profile: "wan")
         await InsertAsync(6);
         await SaveLogAsync();
         var copy = JsonElement.Parse(
-            await RunAsync($"holdfast database restore sales --target /srv/copy {Vault} {restoreOptions} --json 2>/dev/null")
+            await RunAsync(
+                $"holdfast database restore sales --target /srv/copy {Vault} {restoreOptions} --json 2>/dev/null"
+            )
         );
         await RunAsync($"{copy.Text("startCommand")} >/srv/copy.log 2>&1 &");
         await AwaitCopyAsync();
