@@ -5,7 +5,7 @@ using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.DisasterRecovery.Rewinds;
 
-/// <summary><c>holdfast recover database</c>, which <c>database rewind</c> runs unless the role is replicated.</summary>
+/// <summary><c>holdfast recover database</c>, which <c>database rewind</c> runs for a standalone server.</summary>
 internal sealed class DatabaseScenario : IDisasterScenario
 {
     public const string Name = "database";

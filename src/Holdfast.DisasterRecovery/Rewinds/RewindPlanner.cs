@@ -100,12 +100,12 @@ internal static class RewindPlanner
     {
         if (facts.Target > facts.Now)
             yield return $"{Phrases.Instant(facts.Target)} is in the future.";
-        else if (facts.Refusal is { } refusal)
-            yield return refusal;
         // A binary log has no timelines, so the base backup's log continues on the branch that the recovery left.
         else if (facts.Database.Engine.UsesBinaryLog && facts.Recoveries is [var first, ..] && first <= facts.Target)
             yield return $"The database was recovered at {Phrases.Instant(first)}, and no base backup ended between "
                 + $"then and the target. {ChoicesAround(facts)}";
+        else if (facts.Refusal is { } refusal)
+            yield return refusal;
         else if (facts.Shortfall is { } ended && facts.Recoveries.Count > 0)
             yield return $"{ended} The database was recovered after its base backup. {ChoicesAround(facts)}";
         else if (facts.Shortfall is { } idle && facts.SavedUntil >= facts.Target)

@@ -62,7 +62,7 @@ internal sealed record RoleDatabase(
             throw new HoldfastException(
                 ErrorKind.Conflict,
                 "database.not-in-role",
-                $"Job {first.Name} backs up database {name} on a node and not with a role, so its server cannot be stopped.",
+                $"Job {first.Name} of database {name} runs with no role, so its server cannot be stopped.",
                 "If a role runs the server, set 'with: ROLE' in the policy. Otherwise use 'holdfast database restore'."
             );
         var logs = all.FindAll(job => job.IsLog && job.Options.Name == first.Options.Name);

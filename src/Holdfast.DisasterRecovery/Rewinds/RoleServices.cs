@@ -40,7 +40,7 @@ internal sealed class RoleServices(
         await AwaitAsync("online", stop);
     }
 
-    /// <summary>Sets the services to online without waiting, because they may have failed before the recovery.</summary>
+    /// <summary>Sets the services to online without waiting, because they may be unable to start.</summary>
     public async Task ReleaseAsync(bool stopRole, CancellationToken stop)
     {
         if (stopRole)

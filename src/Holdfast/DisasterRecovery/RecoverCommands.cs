@@ -98,7 +98,8 @@ internal static class RecoverCommands
                             run,
                             $"Would give up this recovery and unpin its snapshots: {plan.Title}.",
                             plan.CancelEffect
-                                ?? $"{plan.Steps.Count(step => step.Done)} of its {plan.Steps.Count} steps are done and would not be undone."
+                                ?? $"{plan.Steps.Count(step => step.Done)} of its {plan.Steps.Count} steps are done "
+                                    + "and would not be undone."
                         );
                         return;
                     }
