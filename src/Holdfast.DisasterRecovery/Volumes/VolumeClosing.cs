@@ -1,7 +1,5 @@
-using System.Text.Json;
 using Holdfast.Cluster.Settings;
 using Holdfast.Contracts.DisasterRecovery;
-using Holdfast.Contracts.Nodes;
 using Holdfast.Model.Points;
 
 namespace Holdfast.DisasterRecovery.Volumes;
@@ -9,7 +7,11 @@ namespace Holdfast.DisasterRecovery.Volumes;
 /// <summary>Adds the <see cref="ClosingSteps"/> to <c>recover volume</c>.</summary>
 internal static class VolumeClosing
 {
-    private const string ForkKey = "fork";
+    public const string ForkStepId = "fork";
+
+    /// <summary>The step that puts the data into service.</summary>
+    public const string StartStepId = "start";
+
     private const string BackupsKey = "backups";
 
     public static RecoveryPlan AddTo(RecoveryPlan plan, RoleFacts facts)
@@ -20,37 +22,44 @@ internal static class VolumeClosing
             [.. facts.Disks.Select(disk => ForkHistory.KeyOfVolume(disk.Volume.Id))],
             plan.Snapshots.Max(snapshot => snapshot.Time)
         );
-        var jobs = facts.Disks.SelectMany(disk => disk.Volume.BackupJobs ?? []).Distinct();
-        return plan with
+        return AddTo(plan, fork, facts.Disks.SelectMany(disk => disk.Volume.BackupJobs ?? []));
+    }
+
+    public static RecoveryPlan AddTo(RecoveryPlan plan, RecoveryFork fork, IEnumerable<string> jobs) =>
+        plan with
         {
-            Parameters = new Dictionary<string, string>(plan.Parameters)
+            Parameters = new Dictionary<string, string>(plan.Parameters.Append(ClosingSteps.ForkParameter(fork)))
             {
-                [ForkKey] = JsonSerializer.Serialize(fork, ApiJson.Default.RecoveryFork),
-                [BackupsKey] = string.Join(',', jobs),
+                [BackupsKey] = string.Join(',', jobs.Distinct()),
             },
         };
-    }
 
     public static IReadOnlyList<ScenarioStep> StepsOf(RecoveryPlan plan)
     {
+        if (VmOrder.Of(plan) is { } vm)
+            return new VmSteps(plan, vm).All;
         var volume = new VolumeSteps(plan);
-        var steps = volume.All;
-        if (!plan.Parameters.TryGetValue(ForkKey, out var json))
-            return steps;
-        var fork = JsonSerializer.Deserialize(json, ApiJson.Default.RecoveryFork)!;
-        var record = ClosingSteps.RecordFork(plan.ClusterId, fork);
-        List<ScenarioStep> all = [.. steps.SkipLast(1), record with { RunAsync = RecordAsync }, steps[^1]];
-        if (plan.Parameters[BackupsKey].Split(',', StringSplitOptions.RemoveEmptyEntries) is [_, ..] jobs)
-            all.Add(ClosingSteps.StartBackups(plan.ClusterId, jobs, plan.Parameters[VolumePlanner.RoleKey]));
-        return all;
+        return Around(plan, volume.All, plan.Parameters[VolumePlanner.RoleKey], volume.IsHeldAsync);
+    }
 
-        // A recovery that is resumed after the role was released would abandon every backup since then.
-        async Task RecordAsync(DisasterRecoveryContext context, CancellationToken token)
-        {
-            if (await volume.IsHeldAsync(context, token))
-                await record.RunAsync(context, token);
-            else
-                context.Warn("The role was already released, so this recovery does not record its point.");
-        }
+    /// <param name="isOutOfService">Whether the role has not run on the recovered data yet.</param>
+    public static IReadOnlyList<ScenarioStep> Around(
+        RecoveryPlan plan,
+        IReadOnlyList<ScenarioStep> steps,
+        string role,
+        Func<DisasterRecoveryContext, CancellationToken, Task<bool>> isOutOfService
+    )
+    {
+        if (ClosingSteps.ForkIn(plan) is not { } fork)
+            return steps;
+        var record = ClosingSteps.RecordForkWhile(plan.ClusterId, fork, isOutOfService);
+        List<ScenarioStep> all = [.. steps];
+        if (fork.Items.Count > 0)
+            all.Insert(all.FindIndex(step => step.Id == StartStepId), record);
+
+        // A VM's files are backed up even while it is stopped.
+        if (plan.Parameters[BackupsKey].Split(',', StringSplitOptions.RemoveEmptyEntries) is [_, ..] jobs)
+            all.Add(ClosingSteps.StartBackups(plan.ClusterId, jobs, VmOrder.Of(plan) is null ? role : null));
+        return all;
     }
 }
