@@ -43,6 +43,7 @@ needs_of() {
       replicated-disks) needs+=("${machine_needs[@]}" "${console_needs[@]}" drbdsetup socat smbd smbclient) ;;
       two-servers) needs+=("${recovery_needs[@]}" "${container_needs[@]}" "${machine_needs[@]}" smbclient) ;;
       disaster) needs+=("${recovery_needs[@]}" "${container_needs[@]}" "${console_needs[@]}" "${database_needs[@]}" cpio sqlite3) ;;
+      contract) needs+=("${recovery_needs[@]}" "${database_needs[@]}") ;;
       disaster-*) needs+=("${recovery_needs[@]}" "${container_needs[@]}" "${machine_needs[@]}" sqlite3) ;;
       management)
         needs+=("${management_needs[@]}" "${console_needs[@]}" "${recovery_needs[@]}" "${database_needs[@]}")
@@ -64,7 +65,7 @@ fetch_for() {
   for selection; do
     case $selection in postgres | postgres-operations) need_new_postgres ;; esac
     case $selection in fleet | sql-server | upgrade) need_fleet_clients ;; esac
-    case $selection in instant | images) need_helper_kernel ;; mysql) need_mysql ;; esac
+    case $selection in instant | images) need_helper_kernel ;; mysql | contract) need_mysql ;; esac
     if [[ $selection == hosts ]]; then
       for suite in bookworm trixie; do tests/Holdfast.EndToEnd.Tests/Hosts/build-root.sh "$suite" >/dev/null; done
     fi

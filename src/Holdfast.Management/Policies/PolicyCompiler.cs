@@ -43,10 +43,11 @@ public static class PolicyCompiler
             select hasNode ? vault : vault with { Node = null }).ToList();
         var checks = new PolicyChecks(policy, own, canHeal);
         if (policy.Things.IsEmpty)
-            return new(policy.Name, [], [.. PolicyAdvice.Of(policy, []), .. checks.Warnings()], [], [])
-            {
-                Id = policy.Identity,
-            };
+        {
+            warnings.AddRange(PolicyAdvice.Of(policy, []).Concat(checks.Warnings()));
+            warnings.AddRange(UnsupportedStages.Of(policy, [], inventory, kinds));
+            return new(policy.Name, [], [.. warnings], [], []) { Id = policy.Identity };
+        }
 
         var (things, untold) = ThingResolver.Resolve(policy, inventory, kinds, problems, warnings);
         things = RoleBackups.Group(things, inventory, warnings);
@@ -73,6 +74,7 @@ public static class PolicyCompiler
         }
 
         if (problems.Count == 0) warnings.AddRange(PolicyAdvice.Of(policy, jobs.Values).Concat(checks.Warnings()));
+        warnings.AddRange(UnsupportedStages.Of(policy, things, inventory, kinds));
         var isDefault = policy.Verification.CheckWhen is null;
         var all = jobs.Values.Select(job => job with { IsDefaultCheck = isDefault && job.Purpose == "check" });
         return new(policy.Name, [.. problems.Distinct()], [.. warnings.Distinct()], things, [.. all])

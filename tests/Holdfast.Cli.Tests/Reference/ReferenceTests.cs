@@ -10,6 +10,7 @@ public sealed class ReferenceTests
         ["error-codes.md"] = ErrorReference.Generate,
         ["job-kinds.md"] = PropertyReference.GenerateJobKinds,
         ["resource-types.md"] = PropertyReference.GenerateResourceTypes,
+        ["supported.md"] = SupportReference.Generate,
     };
 
     public static TheoryData<string> Pages => [.. Generators.Keys];

@@ -37,6 +37,13 @@ public sealed class NewKindTests
         Assert.Equal(("mail", backup.Name, "7"), (claim.Policy, claim.Host, claim.Keep["daily"]));
     }
 
+    [Fact]
+    public void Its_preview_names_the_stage_that_it_lacks() =>
+        Assert.Contains(
+            new("", "Recovery in place is not supported for mailbox sales on a. Import the restored messages."),
+            CompileMail().Warnings
+        );
+
     [Theory]
     [InlineData("/var/mail/sales", ComplianceState.Met)]
     [InlineData("/var/mail/support", ComplianceState.Broken)]
@@ -86,6 +93,9 @@ public sealed class NewKindTests
         public override ThingKind? Type => (ThingKind)100;
 
         public override string Word => "mailbox";
+
+        public override IReadOnlyList<ItemForm> Forms =>
+            [ItemForm.OnNode("Mailbox").Without(Stage.RecoveryInPlace, "Import the restored messages.")];
 
         internal override ItemKeys Keys => ItemKeys.Node;
 

@@ -77,6 +77,9 @@ public static class Area
     /// <summary>Disaster recovery plans, volume recovery and the appliance.</summary>
     public const string Disaster = "disaster";
 
+    /// <summary>Every form of protected item in every stage, from its backup to a rebuild.</summary>
+    public const string Contract = "contract";
+
     /// <summary>Lost storage and its failback, in a test VM.</summary>
     public const string DisasterStorage = "disaster-storage";
 

@@ -12,6 +12,13 @@ internal sealed class ClusterKind : ItemKind
 
     public override string Word => "cluster";
 
+    public override IReadOnlyList<ItemForm> Forms { get; } =
+    [
+        ItemForm
+            .OnNode("Cluster manifest")
+            .With(Stage.RecoveryInPlace, "holdfast cluster restore"),
+    ];
+
     internal override ItemKeys Keys => ItemKeys.None;
 
     internal override string JobKind => "manifest";

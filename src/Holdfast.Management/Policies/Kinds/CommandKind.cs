@@ -12,6 +12,13 @@ internal sealed class CommandKind : ItemKind
 
     public override string FleetWord => Word;
 
+    public override IReadOnlyList<ItemForm> Forms => [];
+
+    public override ItemForm FleetForm { get; } =
+        ItemForm
+            .InFleet("Dump on a fleet machine")
+            .Without(Stage.RecoveryInPlace, "Holdfast cannot load a dump. Restore its file, and load that.");
+
     internal override ItemKeys Keys => ItemKeys.AllowEmpty;
 
     internal override bool Matches(PolicyFleetItem item) => item.Command is not null;

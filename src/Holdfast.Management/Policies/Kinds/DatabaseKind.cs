@@ -11,13 +11,39 @@ namespace Holdfast.Management.Policies.Kinds;
 /// </summary>
 internal sealed class DatabaseKind : ItemKind
 {
+    private const string Restore = "holdfast database restore";
+    private const string Replace = $"Stop the server, and use '{Restore} --replace-source'.";
+
     private static readonly TimeSpan DefaultRpo = TimeSpan.FromMinutes(15);
+
+    private static readonly ItemForm Replicated = InRole("Replicated PostgreSQL");
+
+    private static readonly Dictionary<string, ItemForm> InRoleByEngine = EngineCapabilities.All.ToDictionary(
+        engine => engine.Name,
+        engine => InRole($"{engine.Title} in a role")
+    );
+
+    private static readonly ItemForm WithoutLog = InRole("Database in a role, without log backups")
+        .Without(Stage.RecoveryInPlace, $"A rewind needs log backups: set 'spool' or 'binary-log'. {Replace}");
+
+    private static readonly ItemForm WithoutRole = InRole("Database outside a role")
+        .Without(Stage.RecoveryInPlace, $"Holdfast stops and starts only the servers of roles. {Replace}")
+        .With(Stage.Rebuild, "holdfast recover cluster", "Start the server afterwards.")
+        .With(Stage.BackupAfterRebuild, ItemForm.ResumeJob);
 
     public override ThingKind? Type => ThingKind.Database;
 
     public override string Word => ItemId.DatabaseKind;
 
     public override string FleetWord => Word;
+
+    public override IReadOnlyList<ItemForm> Forms => [Replicated, .. InRoleByEngine.Values, WithoutLog, WithoutRole];
+
+    public override ItemForm FleetForm { get; } =
+        ItemForm
+            .InFleet("Database on a fleet machine")
+            .With(Stage.Restore, Restore, "It restores only to the times of its backups.")
+            .Without(Stage.RecoveryInPlace, $"Holdfast stops and starts only the servers of roles. {Replace}");
 
     internal override ItemKeys Keys => ItemKeys.Node | ItemKeys.With | ItemKeys.Server;
 
@@ -73,6 +99,15 @@ internal sealed class DatabaseKind : ItemKind
     internal override ProtectedThing StandIn(PolicyThing item) =>
         At(item.Name, item.Node is null ? null : "node", item.With ?? "role", item.Server);
 
+    internal override ItemForm FormOf(ProtectedThing item, Policy policy, PolicyInventory inventory) =>
+        item switch
+        {
+            { Server: null } => Replicated,
+            { Role: null } => WithoutRole,
+            { HasWal: false } => WithoutLog,
+            _ => InRoleByEngine[item.Server.Engine ?? EngineCapabilities.Default.Name],
+        };
+
     internal override IEnumerable<string> ProbedPaths(ProtectedThing item) => item.Server is { } at ? [at.Data] : [];
 
     internal override JobText Backup(JobText job, Policy policy, ProtectedThing item) =>
@@ -126,6 +161,9 @@ internal sealed class DatabaseKind : ItemKind
 
     internal override (IReadOnlyList<string> Paths, string? File, string? Engine) FleetSource(PolicyFleetItem item) =>
         ([item.Data!], item.Database, item.Engine ?? EngineCapabilities.Default.Name);
+
+    private static ItemForm InRole(string name) =>
+        ItemForm.OnNode(name).With(Stage.Restore, Restore).With(Stage.RecoveryInPlace, "holdfast database rewind");
 
     private static IEnumerable<(string Key, int Format)> NeedsBinaryLogFormat(string? key) =>
         key is null ? [] : [(key, EngineCapabilities.BinaryLogFormat)];

@@ -1,3 +1,4 @@
+using Holdfast.Contracts.DisasterRecovery;
 using Holdfast.Contracts.Policies;
 
 namespace Holdfast.Management.Policies.Kinds;
@@ -5,6 +6,25 @@ namespace Holdfast.Management.Policies.Kinds;
 /// <summary>A directory with everything below it; on a fleet machine, several.</summary>
 internal class DirectoryKind : ItemKind
 {
+    internal static readonly ItemForm OfSystem = ItemForm
+        .OnNode("Files of the system, such as / or /etc")
+        .WithoutRebuild("A new host has its own system directories. Use 'holdfast restore' for the files you need.");
+
+    private static readonly ItemForm OnNode = ItemForm.OnNode("Directory on a node");
+
+    private static readonly ItemForm InRole = ItemForm.OnNode("Directory of a role");
+
+    private static readonly ItemForm Shared = ItemForm
+        .OnNode("Directory that all nodes share")
+        .WithoutRebuild("Network storage may still be in use. If it is lost too, use 'holdfast restore'.");
+
+    private static readonly ItemForm Dump = ItemForm
+        .OnNode("Dump that a pre-command writes")
+        .With(Stage.TestRestore, "verification.verify", "The files are compared, but not loaded.")
+        .Without(Stage.RecoveryInPlace, "If the pre-command writes a dump, restore its file and load that yourself.")
+        .With(Stage.Rebuild, "holdfast recover cluster", "The role stays stopped until you have loaded the dump.")
+        .With(Stage.BackupAfterRebuild, ItemForm.ResumeJob);
+
     public override ThingKind? Type => ThingKind.Tree;
 
     public override string Word => "tree";
@@ -12,6 +32,10 @@ internal class DirectoryKind : ItemKind
     public override string DocumentedWord => "directory";
 
     public override string FleetWord => "files";
+
+    public override IReadOnlyList<ItemForm> Forms => [OnNode, InRole, Shared, OfSystem, Dump];
+
+    public override ItemForm FleetForm => ItemForm.InFleet("Files on a fleet machine");
 
     internal override ItemKeys Keys => ItemKeys.Node | ItemKeys.With | ItemKeys.Exclude | ItemKeys.AllowEmpty;
 
@@ -46,7 +70,20 @@ internal class DirectoryKind : ItemKind
         let name = Path.TrimEndingDirectorySeparator(item.Name)
         select Create(name, place.Node, place.Role, [item.Name], ItemPlaces.Excludes(item, [item.Name]));
 
+    internal override ItemForm FormOf(ProtectedThing item, Policy policy, PolicyInventory inventory) =>
+        item switch
+        {
+            _ when SystemPaths.Overlap(item.Name) => OfSystem,
+            { Node: null, Role: null } when HasSeveralOwners(policy, inventory) => Shared,
+            _ when policy.Schedule.Rules.ContainsKey("pre-command") => Dump,
+            { Role: not null } => InRole,
+            _ => OnNode,
+        };
+
     internal override IEnumerable<string> ProbedPaths(ProtectedThing item) => item.Paths;
+
+    private static bool HasSeveralOwners(Policy policy, PolicyInventory inventory) =>
+        policy.Schedule.Required.Length != 1 && inventory.Nodes.Count(node => node.RunsJobs) > 1;
 
     private static bool IsAbsolute(string path) =>
         path is ['/', ..] or ['\\', '\\', _, ..]

@@ -5,11 +5,25 @@ namespace Holdfast.Management.Policies.Kinds;
 /// <summary>A block device or an image file, such as the disk of a VM that is switched off.</summary>
 internal sealed class ImageKind : ItemKind
 {
+    private static readonly ItemForm OfFile = ItemForm.OnNode("Image file");
+
+    private static readonly ItemForm OfRoleDisk = ItemForm
+        .OnNode("Image of a role's disk")
+        .With(Stage.RecoveryInPlace, "holdfast recover volume");
+
+    private static readonly ItemForm OfDevice = ItemForm
+        .OnNode("Image of another device")
+        .WithoutRebuild("A rebuild writes only to the disks of roles. Use 'holdfast restore' for other devices.");
+
     public override ThingKind? Type => ThingKind.Image;
 
     public override string Word => "image";
 
     public override string FleetWord => Word;
+
+    public override IReadOnlyList<ItemForm> Forms => [OfFile, OfRoleDisk, OfDevice];
+
+    public override ItemForm FleetForm => ItemForm.InFleet("Image on a fleet machine");
 
     internal override ItemKeys Keys => ItemKeys.Node | ItemKeys.With;
 
@@ -39,6 +53,11 @@ internal sealed class ImageKind : ItemKind
 
     internal override IEnumerable<ProtectedThing> Find(PolicyThing item, PolicyInventory inventory) =>
         ItemPlaces.Of(item, inventory).Select(place => Create(item.Name, place.Node, place.Role, [item.Name], []));
+
+    internal override ItemForm FormOf(ProtectedThing item, Policy policy, PolicyInventory inventory) =>
+        !item.Name.StartsWith("/dev/", StringComparison.Ordinal) ? OfFile
+        : inventory.Things.Any(disk => disk.Kind == ThingKind.SharedVolume && disk.Role == item.Role) ? OfRoleDisk
+        : OfDevice;
 
     internal override IEnumerable<string> ProbedPaths(ProtectedThing item) => item.Paths;
 

@@ -7,8 +7,9 @@ using Holdfast.Model.Items;
 namespace Holdfast.Management.Policies.Kinds;
 
 /// <summary>
-/// One kind of protected item, on nodes and on fleet machines: its keys, where it is found, its jobs, and which
-/// snapshots hold it. The defaults are those of files. Restores and rebuilds follow from the job that it chooses.
+/// One kind of protected item, on nodes and on fleet machines: its keys, where it is found, its jobs, which
+/// snapshots hold it, and the stages that it supports. The defaults are those of files. Restores and rebuilds follow
+/// from the job that it chooses.
 /// </summary>
 public abstract class ItemKind
 {
@@ -23,6 +24,12 @@ public abstract class ItemKind
 
     /// <summary>Gets its name in the fleet protocol; null if fleet machines cannot have it.</summary>
     public virtual string? FleetWord => null;
+
+    /// <summary>Gets its forms on nodes, each with the stages that it supports.</summary>
+    public abstract IReadOnlyList<ItemForm> Forms { get; }
+
+    /// <summary>Gets its form on fleet machines; null if they cannot have it.</summary>
+    public virtual ItemForm? FleetForm => null;
 
     /// <summary>Gets the optional keys that apply to it.</summary>
     internal abstract ItemKeys Keys { get; }
@@ -81,6 +88,9 @@ public abstract class ItemKind
     /// <summary>Returns an item with a made-up place, to check a policy without a cluster.</summary>
     internal virtual ProtectedThing StandIn(PolicyThing item) =>
         Create(item.Name, item.Node is not null || IsNamedAfterNode ? "node" : null, item.With, ["/"], item.Exclude);
+
+    /// <summary>Returns which of the <see cref="Forms"/> an item has.</summary>
+    internal virtual ItemForm FormOf(ProtectedThing item, Policy policy, PolicyInventory inventory) => Forms[0];
 
     internal ItemId IdOf(ProtectedThing item) =>
         new(Word, item.Name, item.Node, Keys.HasFlag(ItemKeys.With) ? item.Role : null);

@@ -24,6 +24,14 @@ public sealed class ItemKindCatalog(IReadOnlyList<ItemKind> all)
     /// <summary>Gets the kind that each value of the API stands for when an item has no further keys.</summary>
     public IEnumerable<ItemKind> Plain => all.Select(kind => kind.Type).OfType<ThingKind>().Distinct().Select(Of);
 
+    /// <summary>Gets the forms of all kinds: first those on nodes, then those on fleet machines.</summary>
+    public IEnumerable<ItemForm> Forms =>
+        Plain
+            .Union(all)
+            .SelectMany(kind => kind.Forms)
+            .Concat(all.Select(kind => kind.FleetForm).OfType<ItemForm>())
+            .DistinctBy(form => form.Name);
+
     public ItemKind Of(ThingKind type) => Of(new PolicyThing { Kind = type, Name = "" });
 
     /// <exception cref="HoldfastException">Code <c>policy.invalid</c>: the API took a number for the kind.</exception>

@@ -15,6 +15,17 @@ internal sealed class MachineKind : ItemKind
 
     public override bool IsNamedAfterNode => true;
 
+    public override IReadOnlyList<ItemForm> Forms =>
+        [
+            ItemForm
+                .OnNode("Machine")
+                .With(Stage.RecoveryInPlace, "holdfast recover node")
+                .Without(Stage.Rebuild, "A rebuild uses newly installed hosts. Add an item for each data directory."),
+        ];
+
+    public override ItemForm FleetForm =>
+        ItemForm.InFleet("Whole fleet machine").With(Stage.RecoveryInPlace, "holdfast recover node");
+
     internal override ItemKeys Keys => ItemKeys.Exclude | ItemKeys.AllowEmpty;
 
     internal override bool CanBoot => true;

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Holdfast.Contracts.DisasterRecovery;
 using Holdfast.Contracts.Policies;
 
 namespace Holdfast.Management.Policies.Kinds;
@@ -11,6 +12,8 @@ internal sealed class NodeVolumesKind : ItemKind
     public override string Word => "node";
 
     public override bool IsNamedAfterNode => true;
+
+    public override IReadOnlyList<ItemForm> Forms => [ItemForm.OnNode("Data volumes of a node"), DirectoryKind.OfSystem];
 
     internal override ItemKeys Keys => ItemKeys.Exclude | ItemKeys.FileSystems | ItemKeys.AllowEmpty;
 
@@ -37,6 +40,9 @@ internal sealed class NodeVolumesKind : ItemKind
                     .Order(StringComparer.Ordinal),
             ];
     }
+
+    internal override ItemForm FormOf(ProtectedThing item, Policy policy, PolicyInventory inventory) =>
+        item.Paths.Any(SystemPaths.Overlap) ? DirectoryKind.OfSystem : Forms[0];
 
     internal override IEnumerable<UntoldThing> FindUntold(PolicyThing item, PolicyInventory inventory) =>
         ItemPlaces.SilentNodes(item.Name, inventory).Select(node => new UntoldThing(Word, node, node));

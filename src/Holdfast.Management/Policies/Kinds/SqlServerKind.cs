@@ -6,7 +6,22 @@ namespace Holdfast.Management.Policies.Kinds;
 /// <summary>A directory into which SQL Server first backs up one database.</summary>
 internal sealed class SqlServerKind : DirectoryKind
 {
+    private const string RunScript = "Restore the directory, and run its restore.sql, which creates a new database.";
+
     public override string FleetWord => SqlServerSource.FleetKind;
+
+    public override IReadOnlyList<ItemForm> Forms =>
+        [
+            ItemForm
+                .OnNode("SQL Server")
+                .With(Stage.TestRestore, "verification.verify", "The files are compared, but not loaded.")
+                .Without(Stage.RecoveryInPlace, RunScript)
+                .With(Stage.Rebuild, "holdfast recover cluster", "Run the restored restore.sql afterwards.")
+                .With(Stage.BackupAfterRebuild, ItemForm.ResumeJob),
+        ];
+
+    public override ItemForm FleetForm =>
+        ItemForm.InFleet("SQL Server on a fleet machine").Without(Stage.RecoveryInPlace, RunScript);
 
     internal override ItemKeys Keys => base.Keys | ItemKeys.SqlServer;
 
@@ -41,6 +56,8 @@ internal sealed class SqlServerKind : DirectoryKind
 
     internal override IEnumerable<ProtectedThing> Find(PolicyThing item, PolicyInventory inventory) =>
         base.Find(item, inventory).Select(found => found with { SqlServer = item.SqlServer });
+
+    internal override ItemForm FormOf(ProtectedThing item, Policy policy, PolicyInventory inventory) => Forms[0];
 
     private protected override JobText AddSources(JobText job, ProtectedThing item) =>
         base.AddSources(job.Add(SqlServerSource.Key, item.SqlServer ?? new Dictionary<string, string>()), item);

@@ -1,3 +1,4 @@
+using Holdfast.Contracts.DisasterRecovery;
 using Holdfast.Contracts.Policies;
 
 namespace Holdfast.Management.Policies.Kinds;
@@ -8,6 +9,8 @@ internal class VolumeKind : ItemKind
     public override ThingKind? Type => ThingKind.Volume;
 
     public override string Word => "volume";
+
+    public override IReadOnlyList<ItemForm> Forms => [ItemForm.OnNode("Volume of a node"), DirectoryKind.OfSystem];
 
     internal override ItemKeys Keys => ItemKeys.Node | ItemKeys.Exclude | ItemKeys.FileSystems | ItemKeys.AllowEmpty;
 
@@ -23,6 +26,9 @@ internal class VolumeKind : ItemKind
         where !known.Mounts.IsEmpty
         let paths = known.Mounts[..1]
         select Create(known.Name, known.Node, known.Role, paths, ItemPlaces.Excludes(item, paths));
+
+    internal override ItemForm FormOf(ProtectedThing item, Policy policy, PolicyInventory inventory) =>
+        item.Paths.Any(SystemPaths.Overlap) ? DirectoryKind.OfSystem : Forms[0];
 
     internal override IEnumerable<UntoldThing> FindUntold(PolicyThing item, PolicyInventory inventory) =>
         ItemPlaces.SilentNodes(item.Node, inventory).Select(node => new UntoldThing(Word, item.Name, node));

@@ -1,0 +1,34 @@
+using Holdfast.Contracts.Policies;
+using Holdfast.Management.Fleet;
+using Holdfast.Management.Policies.Kinds;
+
+namespace Holdfast.Management.Policies;
+
+/// <summary>Tells a policy's preview which stages its items lack, and why. Pure.</summary>
+internal static class UnsupportedStages
+{
+    public static IEnumerable<PolicyProblem> Of(
+        Policy policy,
+        IEnumerable<ProtectedThing> items,
+        PolicyInventory inventory,
+        ItemKindCatalog kinds
+    )
+    {
+        var onNodes = items.Select(item =>
+            (Name: DisplayNames.OfItem(item.Key), Form: item.Class.FormOf(item, policy, inventory))
+        );
+        var inFleet = (policy.Fleet ?? []).Select(item =>
+            (Name: $"fleet item {FleetJobCompiler.NameOf(item, kinds)}", Form: kinds.Of(item).FleetForm!)
+        );
+        return from item in onNodes.Concat(inFleet)
+            from stage in Enum.GetValues<Stage>()
+            let support = item.Form.Stages[stage]
+            where !support.IsSupported
+            group item.Name by (Stage: stage, Reason: support.Note) into same
+            select new PolicyProblem(
+                "",
+                $"{StageSupport.TitleOf(same.Key.Stage)} is not supported for {string.Join(", ", same)}. "
+                    + same.Key.Reason
+            );
+    }
+}
