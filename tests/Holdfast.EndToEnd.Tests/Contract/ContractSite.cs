@@ -58,7 +58,7 @@ public sealed class ContractSite() : ClusterFixture(["a", "b"], profile: "wan")
     protected override async Task PrepareAsync()
     {
         Management = $"{ThreeManagedNodes.Address}/24";
-        await Lab.AddSharedDiskAsync("raw", 16 << 20);
+        await Lab.AddSharedDiskAsync("raw", 64 << 20);
         await AddDisksAsync("a");
     }
 
@@ -104,7 +104,7 @@ public sealed class ContractSite() : ClusterFixture(["a", "b"], profile: "wan")
             if (driver.Disk is var (name, mebibytes))
                 await Lab.AddSharedDiskAsync($"{host}-{name}", (long)mebibytes << 20);
             if (driver.LocalDisk is { } local)
-                await Lab.AddSharedDiskAsync($"{host}-{local}", 16 << 20);
+                await Lab.AddSharedDiskAsync($"{host}-{local}", 64 << 20);
         }
     }
 }
