@@ -9,6 +9,13 @@ public sealed class ContractSite() : ClusterFixture(["a", "b"], profile: "wan")
 {
     public const string Shared = "/opt/beats";
 
+    private const string FleetRole = "fleet";
+
+    private const string FleetServer = """
+        address: { type: ip-address, address: 10.77.0.161/24 },
+        server: { type: fleet-server, path: /srv/fleet, depends-on: [disk, address] }
+        """;
+
     internal static IReadOnlyList<ItemDriver> Drivers { get; } =
     [.. FileDrivers.All, .. DatabaseDrivers.All, .. FleetDrivers.All];
 
@@ -34,7 +41,7 @@ public sealed class ContractSite() : ClusterFixture(["a", "b"], profile: "wan")
         x.StartProduct();
         await AgentAnswersAsync(x);
         Node = new(x);
-        var disks = Drivers.Select(driver => driver.Disk?.Name).OfType<string>().ToList();
+        var disks = Drivers.Select(driver => driver.Disk?.Name).OfType<string>().Append(FleetRole).ToList();
         var devices = string.Join(',', disks.Select(disk => $"{disk}/disk=/dev/shared/x-{disk}"));
         var rebuild = $"holdfast recover cluster --devices {devices} --replaces-vault {Shared}/{Office}";
         await Node.RunAsync(
@@ -74,14 +81,7 @@ public sealed class ContractSite() : ClusterFixture(["a", "b"], profile: "wan")
               holdfast vault sheet $vault >{{Shared}}/$vault.sheet
               holdfast vault sheet $vault --saved
             done
-            mkdir /srv/fleet
-            {{FileDrivers.Role(
-                "fleet-server",
-                """
-                address: { type: ip-address, address: 10.77.0.161/24 },
-                server: { type: fleet-server, path: /srv/fleet, depends-on: [address] }
-                """
-            )}}
+            {{FileDrivers.Role(FleetRole, $"{FileDrivers.DiskOf(FleetRole)}, {FleetServer}")}}
             """
         );
         await Parallel.ForEachAsync(
@@ -99,6 +99,7 @@ public sealed class ContractSite() : ClusterFixture(["a", "b"], profile: "wan")
 
     private async Task AddDisksAsync(string host)
     {
+        await Lab.AddSharedDiskAsync($"{host}-{FleetRole}", 512 << 20);
         foreach (var driver in Drivers)
         {
             if (driver.Disk is var (name, mebibytes))
