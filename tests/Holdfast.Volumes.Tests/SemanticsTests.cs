@@ -27,6 +27,26 @@ public sealed class SemanticsTests
     }
 
     [RootFact]
+    public async Task Holes_are_reported_in_units_of_4_KiB_on_a_file_system_with_smaller_blocks()
+    {
+        await using var lab = await VolumeLab.StartAsync();
+        await lab.RunAsync(
+            """
+            [ $(stat -f -c %S disk) = 1024 ]
+            for block in 0 6 17; do echo data | dd of=a/f bs=1k seek=$block conv=notrunc,fsync status=none; done
+            truncate -s 32k a/f
+            """
+        );
+        using var file = lab.B.Open("f", LibC.ReadOnly);
+
+        Assert.Equal([8192, 8192, 9000, 20480, 30000], Seek(LibC.SeekHole, 0, 2000, 9000, 16384, 30000));
+        Assert.Equal([2000, 16384, 20000, -1], Seek(LibC.SeekData, 2000, 8192, 20000, 20480));
+
+        IEnumerable<long> Seek(int whence, params long[] offsets) =>
+            offsets.Select(offset => LibC.lseek(file.Handle.Number, offset, whence));
+    }
+
+    [RootFact]
     public async Task Of_several_nodes_one_creates_a_file_exclusively_and_all_others_can_open_it()
     {
         await using var lab = await VolumeLab.StartAsync(nodes: 3);

@@ -4,7 +4,7 @@ using Holdfast.Management.Policies.Kinds;
 
 namespace Holdfast.Management.Policies;
 
-/// <summary>Tells a policy's preview which stages its items lack, and why. Pure.</summary>
+/// <summary>Tells a policy's preview which stages its items lack and why, and what their backups need. Pure.</summary>
 internal static class UnsupportedStages
 {
     public static IEnumerable<PolicyProblem> Of(
@@ -23,12 +23,10 @@ internal static class UnsupportedStages
         return from item in onNodes.Concat(inFleet)
             from stage in Enum.GetValues<Stage>()
             let support = item.Form.Stages[stage]
-            where !support.IsSupported
-            group item.Name by (Stage: stage, Reason: support.Note) into same
-            select new PolicyProblem(
-                "",
-                $"{StageSupport.TitleOf(same.Key.Stage)} is not supported for {string.Join(", ", same)}. "
-                    + same.Key.Reason
-            );
+            where !support.IsSupported || (stage == Stage.Backup && support.Note is not null)
+            group item.Name by (Stage: stage, Support: support) into same
+            let title = StageSupport.TitleOf(same.Key.Stage)
+            let verdict = same.Key.Support.IsSupported ? "has a condition" : "is not supported"
+            select new PolicyProblem("", $"{title} {verdict} for {string.Join(", ", same)}. {same.Key.Support.Note}");
     }
 }

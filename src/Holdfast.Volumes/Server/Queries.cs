@@ -39,7 +39,7 @@ internal sealed unsafe class Queries(
                 return default;
             case Operation.Seek:
                 using (var lease = open.Use(request.File, write: false))
-                    return new() { Offset = Check(LibC.lseek(lease.File.Number, request.Offset, request.Flags)) };
+                    return new() { Offset = Holes.Seek(lease.File, request.Offset, request.Flags) };
         }
 
         using var file = tree.Locate(request.File);

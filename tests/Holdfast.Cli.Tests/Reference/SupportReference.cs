@@ -20,10 +20,13 @@ internal static partial class SupportReference
 
         | Form | Tested |
         | --- | --- |
-        | Machine | Only its backup, boot and recovery in place, on an emulated machine |
+        | Image of a role's disk | Only its rebuild |
+        | Machine | Only its backup and recovery in place, on an emulated machine |
         | Whole fleet machine | No |
         | SQL Server | No. It has [never run against a real server](sql-server.md). |
         | SQL Server on a fleet machine | Only its backup and restore, with a stand-in for `sqlcmd` |
+
+        The test checks that a prune keeps a fleet machine's new snapshots, but is too short to see them expire.
 
         The tables do not cover [replicated disks](feature-limits.md#replicated-disks) or
         [databases in containers](database-containers.md).

@@ -11,7 +11,6 @@ internal static class ContractPolicies
 {
     public const string Default = "gold",
         Dumps = "dumps",
-        Vms = "vms",
         Fleet = "fleet";
 
     public const string Office = "office",
@@ -24,8 +23,12 @@ internal static class ContractPolicies
     public static string Print(string name, IEnumerable<string> items)
     {
         var list = string.Concat(items.Select(item => $"\n  - {{ {item} }}"));
-        var hook = name == Dumps ? "pre-command: cp /srv/wiki/value /srv/dump" : "";
-        var boot = name == Vms ? "boot: on, boot-expect: up, boot-memory: 64M, boot-timeout: 1m" : "";
+        var rules = name switch
+        {
+            Fleet => "",
+            Dumps => "retries: 0, pre-command: cp /srv/wiki/value /srv/dump",
+            _ => "retries: 0",
+        };
         var keys =
             name == Fleet
                 ? $$"""
@@ -40,12 +43,12 @@ internal static class ContractPolicies
                     copies:
                       - { vault: {{Offsite}}, schedule: on-demand }
                       - { vault: {{Archive}}, schedule: on-demand, {{KeepLast}} }
-                    verification: { verify: on-demand, scratch: /var/tmp, {{boot}} }
+                    verification: { verify: on-demand, scratch: /var/tmp }
                     """;
         return $$"""
             echo "kind: Policy
             name: {{name}}
-            schedule: { when: on-demand, {{hook}} }
+            schedule: { when: on-demand, {{rules}} }
             retention: { keep: { within: 1d } }
             rpo: 3h
             {{keys}}"

@@ -17,7 +17,7 @@ internal sealed class ContractRun(ContractSite site, IItemJobs jobs, IEnumerable
         foreach (var vaults in (string[][])[[Archive], [Archive, Offsite]])
         {
             await BackUpAsync(Stage.Backup);
-            await EachAsync(Stage.Backup, async item => item.Contents.Add(await HashAsync(jobs.Source, item.Snapshot)));
+            await EachAsync(Stage.Backup, async item => item.Contents.Add(await ReadContentAsync(jobs.Source, item.Snapshot)));
             foreach (var vault in vaults)
                 await CopyAsync(vault);
         }
@@ -64,21 +64,32 @@ internal sealed class ContractRun(ContractSite site, IItemJobs jobs, IEnumerable
         await EachAsync(Stage.BackupAfterRebuild, RestoreAsync);
     }
 
-    private static async Task<Content> HashAsync(Shell vault, string snapshot)
-    {
-        var tree = (await vault.QueryAsync($"holdfast snapshots {snapshot}"))[0].Text("tree");
-        return new(tree, await vault.RunAsync($"holdfast dump {snapshot} / --no-cache | sha256sum"));
-    }
+    private static Task<string> HashAsync(Shell vault, string snapshot) =>
+        vault.RunAsync($"holdfast dump {snapshot} / --no-cache | sha256sum");
 
-    // A copy has another ID, but the same tree.
-    private static async Task<string> FindAsync(Shell vault, Content content) =>
-        await vault.RunAsync($"holdfast snapshots --json | jq -r 'map(select(.tree == \"{content.Tree}\"))[0].id // empty'");
+    /// <summary>Lists a vault's snapshots by their trees, which a copy keeps. It gets another ID.</summary>
+    private static async Task<ILookup<string, string>> ListAsync(Shell vault) =>
+        (await vault.QueryAsync("holdfast snapshots"))
+            .EnumerateArray()
+            .ToLookup(one => one.Text("tree"), one => one.Text("id"));
 
-    private static async Task AssertHasAsync(Shell vault, Content content)
+    private static async Task<Content> ReadContentAsync(Shell vault, string snapshot) =>
+        new((await vault.QueryAsync($"holdfast snapshots {snapshot}"))[0].Text("tree"), await HashAsync(vault, snapshot));
+
+    /// <summary>Compares the data of one backup of each item in a vault with what it was at first.</summary>
+    private Task CompareAsync(Stage stage, Shell vault, Index backup)
     {
-        var snapshot = await FindAsync(vault, content);
-        Assert.True(snapshot.Length > 0, $"The snapshot is not in this vault: {vault.Vault}");
-        Assert.Equal(content, await HashAsync(vault, snapshot));
+        var listing = ListAsync(vault);
+        return EachAsync(
+            stage,
+            async item =>
+            {
+                var (tree, hash) = item.Contents[backup];
+                var snapshot = (await listing)[tree].FirstOrDefault();
+                Assert.True(snapshot is not null, $"Backup {backup} is not in this vault: {vault.Vault}");
+                Assert.Equal(hash, await HashAsync(vault, snapshot));
+            }
+        );
     }
 
     private Task EachAsync(Stage stage, Func<Item, Task> check, int parallel = 4) =>
@@ -120,17 +131,11 @@ internal sealed class ContractRun(ContractSite site, IItemJobs jobs, IEnumerable
         );
     }
 
-    private Task CopyAsync(string vault)
+    private async Task CopyAsync(string vault)
     {
         var copy = jobs.Copy(vault);
-        return EachAsync(
-            Stage.Copy,
-            async item =>
-            {
-                await copy(item.Driver);
-                await AssertHasAsync(jobs.CopyIn(vault), item.Contents[^1]);
-            }
-        );
+        await EachAsync(Stage.Copy, item => copy(item.Driver));
+        await CompareAsync(Stage.Copy, jobs.CopyIn(vault), ^1);
     }
 
     private async Task HealAsync(string packs)
@@ -141,31 +146,23 @@ internal sealed class ContractRun(ContractSite site, IItemJobs jobs, IEnumerable
             item => jobs.Source.RunAsync($"if holdfast dump {item.Snapshot} / --no-cache >/dev/null; then exit 1; fi")
         );
         var heal = jobs.HealAsync();
-        await EachAsync(
-            Stage.Heal,
-            async item =>
-            {
-                await heal;
-                await AssertHasAsync(jobs.Source, item.Contents[^1]);
-            }
-        );
+        await EachAsync(Stage.Heal, _ => heal);
+        await CompareAsync(Stage.Heal, jobs.Source, ^1);
     }
 
+    // The first backup expires in the archive, and nothing does in the first vault.
     private async Task PruneAsync()
     {
         var archive = jobs.CopyIn(Archive);
-        await EachAsync(Stage.Retention, async item => Assert.NotEmpty(await FindAsync(archive, item.Contents[0])));
         var prune = jobs.Prune();
         await EachAsync(Stage.Retention, item => prune(item.Driver));
+        var listing = ListAsync(archive);
         await EachAsync(
             Stage.Retention,
-            async item =>
-            {
-                await site.UntilAsync(async () => await FindAsync(archive, item.Contents[0]) == "", "it expires");
-                await AssertHasAsync(archive, item.Contents[1]);
-                await AssertHasAsync(jobs.Source, item.Contents[0]);
-            }
+            async item => Assert.Equal(!jobs.CanExpire, (await listing).Contains(item.Contents[0].Tree))
         );
+        await CompareAsync(Stage.Retention, archive, ^1);
+        await CompareAsync(Stage.Retention, jobs.Source, 0);
     }
 
     private async Task RestoreAsync(Item item)

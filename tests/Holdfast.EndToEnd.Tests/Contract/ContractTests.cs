@@ -29,11 +29,15 @@ public sealed class ContractTests(ContractSite site, ITestOutputHelper output) :
         {
             foreach (var stage in Enum.GetValues<Stage>())
                 report.Record(undriven.Form, stage, Outcome.NotRun, undriven.Describe(stage));
-            await CheckRefusalsAsync(report, undriven.Form, undriven.Policy, undriven.Item);
         }
 
-        foreach (var driver in ContractSite.Drivers)
-            await CheckRefusalsAsync(report, driver.Form, driver.Policy, driver.Item);
+        await Parallel.ForEachAsync(
+            ContractSite
+                .Drivers.Select(one => (one.Form, one.Policy, one.Item))
+                .Concat(UndrivenForm.All.Select(one => (one.Form, one.Policy, one.Item))),
+            new ParallelOptions { MaxDegreeOfParallelism = 4 },
+            async (one, _) => await CheckRefusalsAsync(report, one.Form, one.Policy, one.Item)
+        );
         await Task.WhenAll(runs.Select(run => run.RunUntilRebuildAsync()));
         var rebuild = site.RebuildAsync();
         await Task.WhenAll(runs.Select(run => run.RunAfterRebuildAsync(rebuild)));
@@ -49,12 +53,13 @@ public sealed class ContractTests(ContractSite site, ITestOutputHelper output) :
         var preview = await site.Node.RunAsync(command);
         foreach (var (stage, support) in Forms.Single(one => one.Name == form).Stages)
         {
-            var refusal = preview
-                .Split('\n')
-                .FirstOrDefault(line => line.Contains($"note: {StageSupport.TitleOf(stage)} is not supported for"));
-            if (support.IsSupported ? refusal is not null : refusal?.EndsWith(support.Note!, StringComparison.Ordinal) != true)
+            var title = StageSupport.TitleOf(stage);
+            var notes = preview.Split('\n').Where(line => line.StartsWith($"  note: {title} ", StringComparison.Ordinal));
+            var isRefused = notes.Any(line => line.Contains($"{title} is not supported for"));
+            var needsNote = !support.IsSupported || (stage, support.Note) is (Stage.Backup, not null);
+            if (isRefused == support.IsSupported || (needsNote && !notes.Any(line => line.Contains(support.Note!))))
                 report.Record(form, stage, Outcome.Failed, $"The preview differs from the declaration:\n{preview}");
-            else if (!support.IsSupported)
+            else if (isRefused)
                 report.Record(form, stage, Outcome.Refused, support.Note!);
         }
     }

@@ -30,7 +30,6 @@ internal static class FileDrivers
             {
                 Create = "dd if=/dev/zero of=/dev/shared/raw bs=1M count=1 conv=fsync",
             },
-            ImageOfRoleDisk,
         ];
 
     // The value is in the command of a stopped role.
@@ -49,7 +48,7 @@ internal static class FileDrivers
                 holdfast restore $SNAPSHOT --target $TARGET >&2
                 jq -r .configuration $(find $TARGET -name manifest.json) | base64 -d | grep -o 'value-[0-9a-f]*'
                 """,
-            Recover = "holdfast cluster restore --yes",
+            Recover = "holdfast cluster restore --vault $HOLDFAST_VAULT --yes",
         };
 
     private static ItemDriver Dump =>
@@ -66,7 +65,7 @@ internal static class FileDrivers
                 """,
         };
 
-    // The boot sector prints "up" on the serial port and halts. The value is in the second sector.
+    // The boot sector halts. The value is in the second sector.
     private static ItemDriver VirtualMachine
     {
         get
@@ -75,12 +74,11 @@ internal static class FileDrivers
             return image with
             {
                 Item = "shared-volume: vms/disk",
-                Policy = ContractPolicies.Vms,
                 Disk = ("vms", 64),
                 Create = $$"""
                     {{SharedVolume("vms")}}
                     cd /srv/vms
-                    printf '\xba\xf8\x03\xb0u\xee\xb0p\xee\xb0\n\xee\xf4\xeb\xfd' >guest.raw
+                    printf '\xf4\xeb\xfd' >guest.raw
                     truncate -s 510 guest.raw; printf '\x55\xaa' >>guest.raw; truncate -s 1M guest.raw
                     {{Apply(
                         """
@@ -104,18 +102,6 @@ internal static class FileDrivers
             };
         }
     }
-
-    private static ItemDriver ImageOfRoleDisk =>
-        Disk("Image of a role's disk", "imaged", RoleWithDisk("imaged")) with
-        {
-            Key = "image:/dev/shared/$NODE-imaged",
-            Item = "image: /dev/shared/$NODE-imaged, with: imaged",
-            Restore = """
-                holdfast restore $SNAPSHOT --target $TARGET >&2
-                e2fsck -fy $TARGET >&2 || [ $? = 1 ]
-                debugfs -R 'cat /value' $TARGET
-                """,
-        };
 
     public static ItemDriver Directory(string form, string path, string place = "") =>
         new(form, $"tree:{path}", $"directory: {path}, {place}")

@@ -9,6 +9,9 @@ internal sealed class FleetJobs(ContractSite site) : IItemJobs
 
     public string VaultDirectory => "/srv/fleet/machines/web/vault";
 
+    // The server's minimum-retention is at least an hour.
+    public bool CanExpire => false;
+
     public Shell CopyIn(string vault) =>
         site.Machine with
         {

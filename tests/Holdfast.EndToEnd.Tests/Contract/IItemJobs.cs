@@ -10,6 +10,9 @@ internal interface IItemJobs
     /// <summary>Gets the directory of that vault on the administrator's node.</summary>
     string VaultDirectory { get; }
 
+    /// <summary>Gets whether a snapshot can expire within minutes.</summary>
+    bool CanExpire { get; }
+
     /// <summary>Returns the items' host, with one of the vaults of their copies.</summary>
     Shell CopyIn(string vault);
 

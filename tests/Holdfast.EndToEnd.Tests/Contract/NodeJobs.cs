@@ -15,6 +15,8 @@ internal sealed class NodeJobs(ContractSite site) : IItemJobs
 
     public string VaultDirectory => $"{ContractSite.Shared}/{Office}";
 
+    public bool CanExpire => true;
+
     private string Node => site.Node.Host.Name;
 
     public Shell CopyIn(string vault) => site.Node with { Vault = Shell.SheetOf(vault) };
@@ -34,8 +36,6 @@ internal sealed class NodeJobs(ContractSite site) : IItemJobs
         await RunAsync(item, "proof", Office);
         var figures = (await LastRunAsync(item, "proof")).GetProperty("figures");
         Assert.True(figures.Number("bytes") > 0, $"Nothing was restored: {figures}");
-        if (item.Policy == Vms)
-            Assert.True(figures.TryGetProperty("bootMilliseconds", out _), $"The VM was not booted: {figures}");
     }
 
     public async Task HealAsync()
@@ -49,24 +49,27 @@ internal sealed class NodeJobs(ContractSite site) : IItemJobs
 
     public async Task ContinueAsync(ItemDriver item, bool resume)
     {
-        var backup = await FindAsync(item, "backup", Office);
         if (!resume)
         {
-            await site.Node.RunAsync(
-                $$"""
-                has_run() { holdfast job show {{backup}} --json | jq -e '.job.last.snapshot'; }
-                retry has_run
-                """
+            await site.UntilAsync(
+                async () => (await site.Cluster.SeeAsync(site.Node.Host, "jobs")).EnumerateArray().Any(HasBackedUp),
+                "the rebuild has started a backup"
             );
             return;
         }
 
-        await site.Node.RunAsync($"holdfast job resume {backup}");
+        await site.Node.RunAsync($"holdfast job resume {await FindAsync(item, "backup", Office)}");
         if (item.HasLog)
         {
             await site.Node.RunAsync($"holdfast job resume {await FindAsync(item, "log", Office)}");
             await RunAsync(item, "backup", Office);
         }
+
+        bool HasBackedUp(JsonElement job) =>
+            job.Text("item").StartsWith(item.Key, StringComparison.Ordinal)
+            && !job.Text("name").EndsWith("-log", StringComparison.Ordinal)
+            && job.TryGetProperty("last", out var last)
+            && last.Text("snapshot") != "";
     }
 
     private async Task RunAsync(ItemDriver item, string purpose, string vault, string? exclusive = null) =>
@@ -86,7 +89,7 @@ internal sealed class NodeJobs(ContractSite site) : IItemJobs
                 await JobsAsync(item.Policy),
                 job =>
                     (job.Text("purpose"), job.Text("vault")) == (purpose, vault)
-                    && job.Text("thing").StartsWith(item.Key.Replace("$NODE", Node), StringComparison.Ordinal)
+                    && job.Text("thing").StartsWith(item.Key, StringComparison.Ordinal)
             )
             .Text("name");
 

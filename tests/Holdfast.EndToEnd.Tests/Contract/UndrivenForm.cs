@@ -28,6 +28,17 @@ internal sealed record UndrivenForm(
             Stage.Backup,
             Stage.RecoveryInPlace
         ),
+        new(
+            "Image of a role's disk",
+            ContractPolicies.Default,
+            "image: /dev/shared/a-archive, with: archive",
+            "LVM",
+            (
+                "Holdfast.EndToEnd.Tests/DisasterRecovery/ClusterRebuildTests.cs",
+                "A_rebuild_overwrites_no_file_and_resumes_until_all_services_run"
+            ),
+            Stage.Rebuild
+        ),
         new("Whole fleet machine", ContractPolicies.Fleet, "machines: '*', whole-machine: on", "an emulated machine"),
         new(
             "SQL Server",

@@ -28,6 +28,7 @@ public sealed record ItemForm(string Name, ImmutableDictionary<Stage, StageSuppo
     internal static ItemForm InFleet(string name) =>
         OnNode(name)
             .With(Stage.Backup, "holdfast fleet backup")
+            .With(Stage.Retention, "retention", "Nothing expires within the fleet server's 'minimum-retention'.")
             .Without(Stage.TestRestore, "The fleet server only checks its vaults. Test a restore on the machine.")
             .With(Stage.Heal, "holdfast fleet check")
             .With(Stage.Restore, "holdfast fleet restore")

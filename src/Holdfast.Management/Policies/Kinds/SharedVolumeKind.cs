@@ -17,7 +17,7 @@ internal sealed class SharedVolumeKind : VolumeKind
             ItemForm.OnNode("Shared volume").With(Stage.RecoveryInPlace, Recover),
             ItemForm
                 .OnNode("VM on a shared volume")
-                .With(Stage.TestRestore, "verification.boot")
+                .With(Stage.TestRestore, "verification.verify", "Its disks are not booted. Use 'holdfast vm verify'.")
                 .With(Stage.RecoveryInPlace, Recover, "Name the VM's role to leave the rest of the volume as it is."),
         ];
 
