@@ -3,7 +3,7 @@ using Holdfast.Management.Policies.Kinds;
 
 namespace Holdfast.EndToEnd.Tests.Contract;
 
-/// <summary>The outcome of each declared cell: a form in a stage. A failure is final, and stops no other cell.</summary>
+/// <summary>The outcome of each cell: a form in a stage. A failure is final, and stops no other cell.</summary>
 internal sealed class ContractReport(IEnumerable<ItemForm> forms, Action<string> log)
 {
     private readonly Stopwatch _clock = Stopwatch.StartNew();

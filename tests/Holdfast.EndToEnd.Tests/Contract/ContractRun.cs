@@ -6,7 +6,7 @@ using static Holdfast.EndToEnd.Tests.Contract.ContractPolicies;
 
 namespace Holdfast.EndToEnd.Tests.Contract;
 
-/// <summary>Takes the items on the nodes, or those on the fleet machine, through the stages that they declare.</summary>
+/// <summary>Takes the items of the nodes, or of the fleet machine, through their declared stages.</summary>
 internal sealed class ContractRun(ContractSite site, IItemJobs jobs, IEnumerable<ItemDriver> drivers, ContractReport report)
 {
     private readonly List<Item> _items = [.. drivers.Select(driver => new Item(driver))];
@@ -56,7 +56,7 @@ internal sealed class ContractRun(ContractSite site, IItemJobs jobs, IEnumerable
         await EachAsync(Stage.Rebuild, CheckRebuildAsync);
         await EachAsync(
             Stage.BackupAfterRebuild,
-            item => jobs.ContinueAsync(item.Driver, item.Form.Stages[Stage.BackupAfterRebuild].Means == "holdfast job resume")
+            item => jobs.ContinueAsync(item.Driver, item.MustBeResumed)
         );
 
         // A log alone must make new commits restorable.
@@ -220,6 +220,8 @@ internal sealed class ContractRun(ContractSite site, IItemJobs jobs, IEnumerable
 
         /// <summary>Gets what the first two backups hold.</summary>
         public List<Content> Contents { get; } = [];
+
+        public bool MustBeResumed => Form.Stages[Stage.BackupAfterRebuild].Means == ItemForm.ResumeJob;
 
         public bool Supports(Stage stage) => Form.Stages[stage].IsSupported;
     }

@@ -4,7 +4,7 @@ using static Holdfast.EndToEnd.Tests.Contract.ContractPolicies;
 
 namespace Holdfast.EndToEnd.Tests.Contract;
 
-/// <summary>Nodes a and b with three vaults and a fleet server, the fleet machine web, and later the new host x.</summary>
+/// <summary>Nodes a and b with three vaults, the fleet machine web, and later the new host x.</summary>
 public sealed class ContractSite() : ClusterFixture(["a", "b"], profile: "wan")
 {
     public const string Shared = "/opt/beats";

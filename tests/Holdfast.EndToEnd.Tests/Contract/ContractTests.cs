@@ -46,7 +46,7 @@ public sealed class ContractTests(ContractSite site, ITestOutputHelper output) :
         Assert.True(!report.Problems.Any(), string.Join("\n\n", [report.Totals, .. report.Problems]));
     }
 
-    /// <summary>Previews a policy with only this item. It must name the stages that the form lacks, and no others.</summary>
+    /// <summary>The preview of only this item must name the stages that its form lacks, and no others.</summary>
     private async Task CheckRefusalsAsync(ContractReport report, string form, string policy, string item)
     {
         var command = $"{ContractPolicies.Print(policy, [item])} | holdfast policy preview -f -";

@@ -1,7 +1,7 @@
 namespace Holdfast.EndToEnd.Tests.Contract;
 
 /// <summary>The jobs of the items on nodes, or of those on the fleet machine.</summary>
-/// <remarks>Some jobs serve all items at once. A method starts those, and returns what to await for each item.</remarks>
+/// <remarks>Some jobs serve all items. A method starts those, and returns what to await for each item.</remarks>
 internal interface IItemJobs
 {
     /// <summary>Gets the items' host, with the vault that takes their backups.</summary>

@@ -2,7 +2,7 @@ using Holdfast.Management.Policies.Kinds;
 
 namespace Holdfast.EndToEnd.Tests.Contract;
 
-/// <summary>A form that the lab cannot run. Its refusals are checked, and its other cells never count as passed.</summary>
+/// <summary>A form that the lab cannot run. Its refusals are checked, and no cell counts as passed.</summary>
 /// <param name="Item">Its entry in a policy that is only previewed.</param>
 /// <param name="Test">The file and method of the test that covers the <paramref name="Covered"/> stages.</param>
 internal sealed record UndrivenForm(

@@ -28,7 +28,7 @@ internal sealed class DatabaseKind : ItemKind
 
     private static readonly ItemForm WithoutRole = InRole("Database outside a role")
         .Without(Stage.RecoveryInPlace, $"Holdfast stops and starts only the servers of roles. {Replace}")
-        .With(Stage.Rebuild, "holdfast recover cluster", "Start the server afterwards.")
+        .With(Stage.Rebuild, ItemForm.Rebuild, "Start the server afterwards.")
         .With(Stage.BackupAfterRebuild, ItemForm.ResumeJob);
 
     public override ThingKind? Type => ThingKind.Database;

@@ -22,7 +22,7 @@ internal class DirectoryKind : ItemKind
         .OnNode("Dump that a pre-command writes")
         .With(Stage.TestRestore, "verification.verify", "The files are compared, but not loaded.")
         .Without(Stage.RecoveryInPlace, "If the pre-command writes a dump, restore its file and load that yourself.")
-        .With(Stage.Rebuild, "holdfast recover cluster", "The role stays stopped until you have loaded the dump.")
+        .With(Stage.Rebuild, ItemForm.Rebuild, "The role stays stopped until you have loaded the dump.")
         .With(Stage.BackupAfterRebuild, ItemForm.ResumeJob);
 
     public override ThingKind? Type => ThingKind.Tree;

@@ -5,19 +5,18 @@ namespace Holdfast.Management.Policies.Kinds;
 /// <summary>A block device or an image file, such as the disk of a VM that is switched off.</summary>
 internal sealed class ImageKind : ItemKind
 {
-    private const string Backup = "holdfast policy run";
     private const string NeedsLvm = "If the device is mounted, it must be an LVM logical volume.";
 
     private static readonly ItemForm OfFile = ItemForm.OnNode("Image file");
 
     private static readonly ItemForm OfRoleDisk = ItemForm
         .OnNode("Image of a role's disk")
-        .With(Stage.Backup, Backup, $"{NeedsLvm} Otherwise, use a 'shared-volume' item.")
+        .With(Stage.Backup, ItemForm.RunPolicy, $"{NeedsLvm} Otherwise, use a 'shared-volume' item.")
         .With(Stage.RecoveryInPlace, "holdfast recover volume");
 
     private static readonly ItemForm OfDevice = ItemForm
         .OnNode("Image of another device")
-        .With(Stage.Backup, Backup, NeedsLvm)
+        .With(Stage.Backup, ItemForm.RunPolicy, NeedsLvm)
         .WithoutRebuild("A rebuild writes only to the disks of roles. Use 'holdfast restore' for other devices.");
 
     public override ThingKind? Type => ThingKind.Image;

@@ -8,13 +8,14 @@ namespace Holdfast.Management.Policies.Kinds;
 /// </summary>
 public sealed record ItemForm(string Name, ImmutableDictionary<Stage, StageSupport> Stages)
 {
-    internal const string ResumeJob = "holdfast job resume";
-    private const string Rebuild = "holdfast recover cluster";
+    public const string ResumeJob = "holdfast job resume";
+    internal const string RunPolicy = "holdfast policy run";
+    internal const string Rebuild = "holdfast recover cluster";
 
     /// <summary>Returns a form on a node, with the stages of files.</summary>
     internal static ItemForm OnNode(string name) =>
         new ItemForm(name, [])
-            .With(Stage.Backup, "holdfast policy run")
+            .With(Stage.Backup, RunPolicy)
             .With(Stage.Copy, "copies")
             .With(Stage.Retention, "retention")
             .With(Stage.TestRestore, "verification.verify")

@@ -16,7 +16,7 @@ internal sealed class SqlServerKind : DirectoryKind
                 .OnNode("SQL Server")
                 .With(Stage.TestRestore, "verification.verify", "The files are compared, but not loaded.")
                 .Without(Stage.RecoveryInPlace, RunScript)
-                .With(Stage.Rebuild, "holdfast recover cluster", "Run the restored restore.sql afterwards.")
+                .With(Stage.Rebuild, ItemForm.Rebuild, "Run the restored restore.sql afterwards.")
                 .With(Stage.BackupAfterRebuild, ItemForm.ResumeJob),
         ];
 
