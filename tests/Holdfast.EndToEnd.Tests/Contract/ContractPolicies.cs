@@ -23,12 +23,7 @@ internal static class ContractPolicies
     public static string Print(string name, IEnumerable<string> items)
     {
         var list = string.Concat(items.Select(item => $"\n  - {{ {item} }}"));
-        var rules = name switch
-        {
-            Fleet => "",
-            Dumps => "retries: 0, pre-command: cp /srv/wiki/value /srv/dump",
-            _ => "retries: 0",
-        };
+        var hook = name == Dumps ? "pre-command: cp /srv/wiki/value /srv/dump" : "";
         var keys =
             name == Fleet
                 ? $$"""
@@ -48,7 +43,7 @@ internal static class ContractPolicies
         return $$"""
             echo "kind: Policy
             name: {{name}}
-            schedule: { when: on-demand, {{rules}} }
+            schedule: { when: on-demand, {{hook}} }
             retention: { keep: { within: 1d } }
             rpo: 3h
             {{keys}}"

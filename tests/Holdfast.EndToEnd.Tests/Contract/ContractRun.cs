@@ -7,17 +7,30 @@ using static Holdfast.EndToEnd.Tests.Contract.ContractPolicies;
 namespace Holdfast.EndToEnd.Tests.Contract;
 
 /// <summary>Takes the items of the nodes, or of the fleet machine, through their declared stages.</summary>
-internal sealed class ContractRun(ContractSite site, IItemJobs jobs, IEnumerable<ItemDriver> drivers, ContractReport report)
+internal sealed class ContractRun(
+    ContractSite site,
+    IItemJobs jobs,
+    IEnumerable<ItemDriver> drivers,
+    ContractReport report
+)
 {
     private readonly List<Item> _items = [.. drivers.Select(driver => new Item(driver))];
 
     public async Task RunUntilRebuildAsync()
     {
         // A copy takes only what its retention keeps, so the archive needs one after each backup.
-        foreach (var vaults in (string[][])[[Archive], [Archive, Offsite]])
+        foreach (
+            var vaults in (string[][])
+                [
+                    [Archive],
+                    [Archive, Offsite],
+                ]
+        )
         {
             await BackUpAsync(Stage.Backup);
-            await EachAsync(Stage.Backup, async item => item.Contents.Add(await ReadContentAsync(jobs.Source, item.Snapshot)));
+            await EachAsync(Stage.Backup, async item =>
+                item.Contents.Add(await ReadContentAsync(jobs.Source, item.Snapshot))
+            );
             foreach (var vault in vaults)
                 await CopyAsync(vault);
         }
@@ -54,10 +67,7 @@ internal sealed class ContractRun(ContractSite site, IItemJobs jobs, IEnumerable
         if (!rebuild.IsCompletedSuccessfully)
             return;
         await EachAsync(Stage.Rebuild, CheckRebuildAsync);
-        await EachAsync(
-            Stage.BackupAfterRebuild,
-            item => jobs.ContinueAsync(item.Driver, item.MustBeResumed)
-        );
+        await EachAsync(Stage.BackupAfterRebuild, item => jobs.ContinueAsync(item.Driver, item.MustBeResumed));
 
         // A log alone must make new commits restorable.
         await BackUpAsync(Stage.BackupAfterRebuild, item => !item.Driver.HasLog);
@@ -74,22 +84,22 @@ internal sealed class ContractRun(ContractSite site, IItemJobs jobs, IEnumerable
             .ToLookup(one => one.Text("tree"), one => one.Text("id"));
 
     private static async Task<Content> ReadContentAsync(Shell vault, string snapshot) =>
-        new((await vault.QueryAsync($"holdfast snapshots {snapshot}"))[0].Text("tree"), await HashAsync(vault, snapshot));
+        new(
+            (await vault.QueryAsync($"holdfast snapshots {snapshot}"))[0].Text("tree"),
+            await HashAsync(vault, snapshot)
+        );
 
     /// <summary>Compares the data of one backup of each item in a vault with what it was at first.</summary>
     private Task CompareAsync(Stage stage, Shell vault, Index backup)
     {
         var listing = ListAsync(vault);
-        return EachAsync(
-            stage,
-            async item =>
-            {
-                var (tree, hash) = item.Contents[backup];
-                var snapshot = (await listing)[tree].FirstOrDefault();
-                Assert.True(snapshot is not null, $"Backup {backup} is not in this vault: {vault.Vault}");
-                Assert.Equal(hash, await HashAsync(vault, snapshot));
-            }
-        );
+        return EachAsync(stage, async item =>
+        {
+            var (tree, hash) = item.Contents[backup];
+            var snapshot = (await listing)[tree].FirstOrDefault();
+            Assert.True(snapshot is not null, $"Backup {backup} is not in this vault: {vault.Vault}");
+            Assert.Equal(hash, await HashAsync(vault, snapshot));
+        });
     }
 
     private Task EachAsync(Stage stage, Func<Item, Task> check, int parallel = 4) =>
@@ -111,24 +121,21 @@ internal sealed class ContractRun(ContractSite site, IItemJobs jobs, IEnumerable
     {
         await EachAsync(stage, async item => item.Value = await WriteAsync(item));
         var backUp = jobs.BackUp();
-        await EachAsync(
-            stage,
-            async item =>
+        await EachAsync(stage, async item =>
+        {
+            if (needsBackup?.Invoke(item) ?? true)
             {
-                if (needsBackup?.Invoke(item) ?? true)
-                {
-                    await backUp(item.Driver);
-                    var previous = item.Snapshot;
-                    item.Snapshot = await jobs.FindSnapshotAsync(item.Driver);
-                    Assert.NotEqual(previous, item.Snapshot);
-                }
-
-                if (!item.Driver.HasLog)
-                    return;
-                item.Value = await WriteAsync(item);
-                await jobs.SaveLogAsync(item.Driver);
+                await backUp(item.Driver);
+                var previous = item.Snapshot;
+                item.Snapshot = await jobs.FindSnapshotAsync(item.Driver);
+                Assert.NotEqual(previous, item.Snapshot);
             }
-        );
+
+            if (!item.Driver.HasLog)
+                return;
+            item.Value = await WriteAsync(item);
+            await jobs.SaveLogAsync(item.Driver);
+        });
     }
 
     private async Task CopyAsync(string vault)
@@ -141,9 +148,8 @@ internal sealed class ContractRun(ContractSite site, IItemJobs jobs, IEnumerable
     private async Task HealAsync(string packs)
     {
         await site.Node.RunAsync($"rm {packs.ReplaceLineEndings(" ")}");
-        await EachAsync(
-            Stage.Heal,
-            item => jobs.Source.RunAsync($"if holdfast dump {item.Snapshot} / --no-cache >/dev/null; then exit 1; fi")
+        await EachAsync(Stage.Heal, item =>
+            jobs.Source.RunAsync($"if holdfast dump {item.Snapshot} / --no-cache >/dev/null; then exit 1; fi")
         );
         var heal = jobs.HealAsync();
         await EachAsync(Stage.Heal, _ => heal);
@@ -157,9 +163,8 @@ internal sealed class ContractRun(ContractSite site, IItemJobs jobs, IEnumerable
         var prune = jobs.Prune();
         await EachAsync(Stage.Retention, item => prune(item.Driver));
         var listing = ListAsync(archive);
-        await EachAsync(
-            Stage.Retention,
-            async item => Assert.Equal(!jobs.CanExpire, (await listing).Contains(item.Contents[0].Tree))
+        await EachAsync(Stage.Retention, async item =>
+            Assert.Equal(!jobs.CanExpire, (await listing).Contains(item.Contents[0].Tree))
         );
         await CompareAsync(Stage.Retention, archive, ^1);
         await CompareAsync(Stage.Retention, jobs.Source, 0);

@@ -84,10 +84,8 @@ public sealed class ContractSite() : ClusterFixture(["a", "b"], profile: "wan")
             {{FileDrivers.Role(FleetRole, $"{FileDrivers.DiskOf(FleetRole)}, {FleetServer}")}}
             """
         );
-        await Parallel.ForEachAsync(
-            Drivers,
-            new ParallelOptions { MaxDegreeOfParallelism = 4 },
-            async (driver, _) => await (driver.Policy == ContractPolicies.Fleet ? Machine : Node).RunAsync(driver.Create)
+        await Parallel.ForEachAsync(Drivers, new ParallelOptions { MaxDegreeOfParallelism = 4 }, async (driver, _) =>
+            await (driver.Policy == ContractPolicies.Fleet ? Machine : Node).RunAsync(driver.Create)
         );
 
         // A policy finds its items in the inventory, which may lag behind.

@@ -54,7 +54,9 @@ public sealed class ContractTests(ContractSite site, ITestOutputHelper output) :
         foreach (var (stage, support) in Forms.Single(one => one.Name == form).Stages)
         {
             var title = StageSupport.TitleOf(stage);
-            var notes = preview.Split('\n').Where(line => line.StartsWith($"  note: {title} ", StringComparison.Ordinal));
+            var notes = preview
+                .Split('\n')
+                .Where(line => line.StartsWith($"  note: {title} ", StringComparison.Ordinal));
             var isRefused = notes.Any(line => line.Contains($"{title} is not supported for"));
             var needsNote = !support.IsSupported || (stage, support.Note) is (Stage.Backup, not null);
             if (isRefused == support.IsSupported || (needsNote && !notes.Any(line => line.Contains(support.Note!))))

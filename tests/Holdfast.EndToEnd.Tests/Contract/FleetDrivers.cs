@@ -21,7 +21,11 @@ internal static class FleetDrivers
                 Restore = $"{Restore}; cat $TARGET/crm.sql",
                 Recover = null,
             },
-            InFleet("image", "image: /srv/vm.raw", FileDrivers.Image("Image on a fleet machine", "", "/srv/vm.raw")) with
+            InFleet(
+                "image",
+                "image: /srv/vm.raw",
+                FileDrivers.Image("Image on a fleet machine", "", "/srv/vm.raw")
+            ) with
             {
                 Create = "truncate -s 1M /srv/vm.raw",
                 Restore = $"{Restore}; {FileDrivers.Sector("$TARGET")}",

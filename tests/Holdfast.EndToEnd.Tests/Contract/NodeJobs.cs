@@ -40,7 +40,9 @@ internal sealed class NodeJobs(ContractSite site) : IItemJobs
 
     public async Task HealAsync()
     {
-        var check = (await JobsAsync(Default)).Single(job => (job.Text("purpose"), job.Text("vault")) is ("check", Office));
+        var check = (await JobsAsync(Default)).Single(job =>
+            (job.Text("purpose"), job.Text("vault")) is ("check", Office)
+        );
         await site.Node.RunAsync($"holdfast job run {check.Text("name")} --wait --timeout 3m");
     }
 
@@ -85,11 +87,9 @@ internal sealed class NodeJobs(ContractSite site) : IItemJobs
 
     private async Task<string> FindAsync(ItemDriver item, string purpose, string vault) =>
         Assert
-            .Single(
-                await JobsAsync(item.Policy),
-                job =>
-                    (job.Text("purpose"), job.Text("vault")) == (purpose, vault)
-                    && job.Text("thing").StartsWith(item.Key, StringComparison.Ordinal)
+            .Single(await JobsAsync(item.Policy), job =>
+                (job.Text("purpose"), job.Text("vault")) == (purpose, vault)
+                && job.Text("thing").StartsWith(item.Key, StringComparison.Ordinal)
             )
             .Text("name");
 

@@ -13,11 +13,7 @@ internal sealed class ClusterKind : ItemKind
     public override string Word => "cluster";
 
     public override IReadOnlyList<ItemForm> Forms { get; } =
-    [
-        ItemForm
-            .OnNode("Cluster manifest")
-            .With(Stage.RecoveryInPlace, "holdfast cluster restore"),
-    ];
+    [ItemForm.OnNode("Cluster manifest").With(Stage.RecoveryInPlace, "holdfast cluster restore")];
 
     internal override ItemKeys Keys => ItemKeys.None;
 

@@ -13,7 +13,8 @@ internal sealed class NodeVolumesKind : ItemKind
 
     public override bool IsNamedAfterNode => true;
 
-    public override IReadOnlyList<ItemForm> Forms => [ItemForm.OnNode("Data volumes of a node"), DirectoryKind.OfSystem];
+    public override IReadOnlyList<ItemForm> Forms =>
+        [ItemForm.OnNode("Data volumes of a node"), DirectoryKind.OfSystem];
 
     internal override ItemKeys Keys => ItemKeys.Exclude | ItemKeys.FileSystems | ItemKeys.AllowEmpty;
 
