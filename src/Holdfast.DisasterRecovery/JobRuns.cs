@@ -76,6 +76,25 @@ internal sealed class JobRuns(DisasterRecoveryContext context, ClusterRoles role
         }
     }
 
+    /// <summary>Returns once the jobs are gone, so that their workers no longer write.</summary>
+    public async Task DeleteAsync(IReadOnlyCollection<string> jobs, CancellationToken stop)
+    {
+        foreach (var job in jobs)
+            await roles.CallIfPresentAsync(RoleApi.Delete.At(job), stop);
+        await Retry.WhileAsync(context, Retry.OutageLimit, error => error.Code == "role.being-deleted", RequireGoneAsync, stop);
+
+        async Task RequireGoneAsync()
+        {
+            if ((await roles.Api.CallAsync(JobApi.List, stop)).FirstOrDefault(job => jobs.Contains(job.Name)) is { } left)
+                throw new HoldfastException(
+                    ErrorKind.Conflict,
+                    "role.being-deleted",
+                    $"Job {left.Name} is still being deleted.",
+                    $"See 'holdfast role explain {left.Name}'."
+                );
+        }
+    }
+
     /// <summary>What a database's restore job has reached; null unless it has completed.</summary>
     public async Task<ReachedPoint?> FindPointAsync(DeclaredJob restore, CancellationToken stop) =>
         (await roles.Api.CallAsync(JobApi.List, stop)).FirstOrDefault(job => job.Name == restore.Name)?.Last

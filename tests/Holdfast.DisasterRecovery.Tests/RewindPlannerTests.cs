@@ -40,14 +40,14 @@ public sealed class RewindPlannerTests
         ["is in the future"] = facts => facts with { Now = At(9) },
         ["No job saves the binary log"] = facts => facts with { LogJob = null },
         ["Job log is paused"] = facts => facts with { LogJob = Log with { Status = JobStatus.Paused } },
-        ["mount point or a symbolic link"] = facts => facts with { Place = new(5000, IsMovable: false) },
+        ["mount point or a symbolic link"] = facts => facts with { Data = facts.Data! with { Kind = PathKind.Other } },
         ["is a mount point"] = facts =>
             facts with
             {
-                Place = null,
+                Data = null,
                 Cluster = facts.Cluster with { Volumes = [new("shop", "disk", "/dev/sdb", Data)] },
             },
-        ["The restore needs"] = facts => facts with { Place = new(999, IsMovable: true) },
+        ["The restore needs"] = facts => facts with { Data = facts.Data! with { FreeBytes = 999 } },
         ["files outside /srv/shop/data: /fast"] = facts =>
             facts with
             {
@@ -231,7 +231,7 @@ public sealed class RewindPlannerTests
         )
         {
             LogJob = Log,
-            Place = new(1000, IsMovable: true),
+            Data = new("/data", PathKind.Directory) { FreeBytes = 1000 },
             Restore = new("/nonexistent", backup, RecoveryTarget.Latest, [], new Dictionary<string, string>(), 1000),
         };
     }

@@ -125,7 +125,7 @@ internal sealed class DisasterRecoveryFeature(
 
             var output = await vaults.LookAtNodeAsync(http, new(LookKind.Directories, Path: request.Path ?? ""));
             var listing = JsonSerializer.Deserialize(output, ApiJson.Default.DirectoryListing)!;
-            return new(listing.HasFiles || listing.Directories.Any(name => name != "lost+found"), listing.Place);
+            return new(listing.HasFiles || listing.Directories.Any(name => name != "lost+found"));
         }
         catch (HoldfastException error) when (error.Details?.Errno is Errno.NoSuchFile or Errno.NotAFolder)
         {

@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Runtime.InteropServices;
 using System.Text;
 using Holdfast.Contracts.Nodes;
@@ -15,9 +14,6 @@ namespace Holdfast.Agent.Looks;
 internal static class DirectoryLister
 {
     private const int MaxNameBytes = 256;
-    private const string PlaceScript = """
-        stat -f -c '%a %S' "$1/" && if [ -L "$1" ] || mountpoint -q "$1"; then echo fixed; else echo movable; fi
-        """;
     private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(15);
 
     /// <exception cref="HoldfastException">Codes <c>directory.invalid</c>, <c>directory.unreadable</c>.</exception>
@@ -50,7 +46,6 @@ internal static class DirectoryLister
             },
         };
         bool hasFiles;
-        DirectoryPlace? place;
         try
         {
             var result = await ProcessRunner.RunAsync(spec, options, cancellationToken);
@@ -59,13 +54,6 @@ internal static class DirectoryLister
             var firstFile = spec with { Arguments = [.. entries, "!", "-type", "d", "-printf", "f", "-quit"] };
             var found = await ProcessRunner.RunAsync(firstFile, options with { ReadOutput = null }, cancellationToken);
             hasFiles = found.Output.Length > 0;
-            var stat = new ProcessSpec("sh", ["-c", PlaceScript, "sh", path])
-            {
-                WorkingDirectory = "/",
-                User = spec.User,
-            };
-            var measured = await ProcessRunner.RunAsync(stat, options with { ReadOutput = null }, cancellationToken);
-            place = ParsePlace(measured.Output);
         }
         catch (TimeoutException)
         {
@@ -78,10 +66,7 @@ internal static class DirectoryLister
             [.. names.Order(StringComparer.Ordinal).Take(DirectoryListing.Limit)],
             names.Length > DirectoryListing.Limit,
             hasFiles
-        )
-        {
-            Place = place,
-        };
+        );
 
         HoldfastException Unreadable(string cause) =>
             new(
@@ -92,13 +77,6 @@ internal static class DirectoryLister
                 details: ErrnoOf(cause) is { } errno ? new(Errno: errno) : null
             );
     }
-
-    private static DirectoryPlace? ParsePlace(string output) =>
-        output.Split([' ', '\n']) is [var count, var size, var kind, ..]
-        && long.TryParse(count, CultureInfo.InvariantCulture, out var blocks)
-        && long.TryParse(size, CultureInfo.InvariantCulture, out var blockBytes)
-            ? new(blocks * blockBytes, kind == "movable")
-            : null;
 
     // find reports an errno only as libc's text.
     private static int? ErrnoOf(string cause) =>

@@ -109,8 +109,7 @@ public sealed record InspectDiskRequest(string Device);
 public sealed record ProbeRequest(string? Path = null, string? Vault = null);
 
 /// <param name="IsPresent">Whether the path is a file or a directory that is not empty, or the vault answers.</param>
-/// <param name="Place">Null unless the path is a directory.</param>
-public sealed record ProbeResult(bool IsPresent, Nodes.DirectoryPlace? Place = null);
+public sealed record ProbeResult(bool IsPresent);
 
 /// <param name="Backup">A configuration backup to fill the new store from; null for the voter's own copy.</param>
 /// <param name="ClusterKey">The key of the backup's secrets, if it is not the voter's.</param>

@@ -1,5 +1,3 @@
-using System.Text.Json.Serialization;
-
 namespace Holdfast.Contracts.Nodes;
 
 /// <summary>The subdirectories of a directory on a machine.</summary>
@@ -13,15 +11,7 @@ public sealed record DirectoryListing(
 )
 {
     public const int Limit = 1000;
-
-    /// <summary>Gets the directory's place in its file system; null if that is unknown.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public DirectoryPlace? Place { get; init; }
 }
-
-/// <param name="FreeBytes">The space that its file system has for accounts other than root.</param>
-/// <param name="IsMovable">False for a symbolic link or a mount point.</param>
-public sealed record DirectoryPlace(long FreeBytes, bool IsMovable);
 
 /// <summary>A database server that runs on a machine.</summary>
 /// <param name="Engine">postgresql, mariadb or mysql.</param>

@@ -36,8 +36,8 @@ internal sealed record RewindFacts(
     /// <summary>Gets the end of each base backup in the vault.</summary>
     public IReadOnlyList<DateTimeOffset> BaseTimes { get; init; } = [];
 
-    /// <summary>Gets the data directory's place; null while the role is not online.</summary>
-    public DirectoryPlace? Place { get; init; }
+    /// <summary>Gets the data directory as its node sees it; null while the role is not online.</summary>
+    public PathFacts? Data { get; init; }
 
     /// <summary>Gets the names of all jobs in the cluster.</summary>
     public IReadOnlyList<string> Jobs { get; init; } = [];

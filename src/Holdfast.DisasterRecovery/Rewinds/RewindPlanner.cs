@@ -81,7 +81,8 @@ internal static class RewindPlanner
     {
         const string Manually = "Use 'holdfast database restore' instead.";
         var data = facts.Database.Directory;
-        if (facts.Place is { IsMovable: false } || facts.Cluster.Volumes.Any(volume => volume.Path == data))
+        var mountPoints = facts.Cluster.Volumes.Select(volume => volume.Path).Append(facts.Data?.MountPoint);
+        if (facts.Data?.Kind == PathKind.Other || mountPoints.Contains(data))
             yield return $"{data} is a mount point or a symbolic link, so it cannot be moved aside. {Manually}";
         if (
             facts.Database.Logs.Any(job =>
@@ -91,7 +92,7 @@ internal static class RewindPlanner
             yield return $"The WAL spool is inside {data}, so it would be moved aside too. {Manually}";
         if (facts.Restore?.OutsideDirectories is [_, ..] outside)
             yield return $"The database has files outside {data}: {string.Join(", ", outside)}. {Manually}";
-        if (facts is { Place.FreeBytes: var free, Restore.Bytes: var needed } && free < needed)
+        if (facts is { Data.FreeBytes: { } free, Restore.Bytes: var needed } && free < needed)
             yield return $"The restore needs {SizeText.Format(needed)} beside {data}, where {SizeText.Format(free)} "
                 + "are free. Delete the directories that earlier rewinds have kept, or enlarge the disk.";
     }

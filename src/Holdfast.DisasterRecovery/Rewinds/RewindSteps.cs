@@ -1,3 +1,4 @@
+using Holdfast.Cluster.Settings;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Databases;
 using Holdfast.Contracts.DisasterRecovery;
@@ -40,7 +41,9 @@ internal sealed class RewindSteps(RecoveryPlan plan)
             {
                 WarningIfPending = $"The present data is still in {Point.Directory}, or already in {_order.Aside}.",
             },
-            RecordFork(Point.Time!.Value),
+            ClosingSteps.RecordForkWhile(plan.ClusterId, ForkAt(Point.Time!.Value), async (context, stop) =>
+                await (await ConnectAsync(context, stop)).AreStoppedAsync(stop)
+            ),
             Step("start", $"Start {services} of role {role}", (_, services, stop) => services.StartAsync(stop)),
             Step("check", Point.CheckDescription(), CheckAsync) with
             {
@@ -118,8 +121,7 @@ internal sealed class RewindSteps(RecoveryPlan plan)
     private async Task<RoleServices> ConnectAsync(DisasterRecoveryContext context, CancellationToken stop) =>
         new(context, await ClusterRoles.ConnectAsync(context, plan.ClusterId, stop), _order.Role, _order.Services);
 
-    private ScenarioStep RecordFork(DateTimeOffset point) =>
-        ClosingSteps.RecordFork(plan.ClusterId, new([ForkHistory.KeyOfHost(_order.Database)], point));
+    private RecoveryFork ForkAt(DateTimeOffset point) => new([ForkHistory.KeyOfHost(_order.Database)], point);
 
     // A fork to just before another one abandons that one.
     private async Task UndoForkAsync(DisasterRecoveryContext context, RoleServices role, CancellationToken stop)
@@ -129,7 +131,7 @@ internal sealed class RewindSteps(RecoveryPlan plan)
             fork.Items.Contains(ForkHistory.KeyOfHost(_order.Database)) && !(fork.At <= _order.LastFork)
         );
         if (own is not null)
-            await RecordFork(own.At.AddMilliseconds(-1)).RunAsync(context, stop);
+            await ClosingSteps.RecordFork(plan.ClusterId, ForkAt(own.At.AddMilliseconds(-1))).RunAsync(context, stop);
     }
 
     // The present directory is kept, so a server that is too damaged to save its log can still be rewound.
@@ -213,8 +215,8 @@ internal sealed class RewindSteps(RecoveryPlan plan)
     private async Task DeleteJobsAsync(DisasterRecoveryContext context, RoleServices role, CancellationToken stop)
     {
         var jobs = (await role.Api.CallAsync(JobApi.List, stop)).Select(job => job.Name);
-        foreach (var job in jobs.Where(name => name.StartsWith(_order.Restore.Name, StringComparison.Ordinal)))
-            await role.DeleteJobAsync(job, stop);
+        var own = jobs.Where(name => name.StartsWith(_order.Restore.Name, StringComparison.Ordinal));
+        await role.Jobs.DeleteAsync([.. own], stop);
     }
 
     private Task DiscardAsync(RoleServices role, CancellationToken stop)

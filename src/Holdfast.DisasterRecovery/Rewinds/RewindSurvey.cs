@@ -50,7 +50,7 @@ internal sealed class RewindSurvey(DisasterRecoveryContext context, Cancellation
             SavedUntil = last is null
                 ? null
                 : DatabaseJob.SavedBy(last.State, last.Started, last.Figures, log!.Options.Vault),
-            Place = await FindPlaceAsync(cluster, role.Summary, database.Directory),
+            Data = await InspectAsync(cluster, role.Summary, database.Directory),
             Jobs = [.. jobs.Select(job => job.Name)],
         };
         try
@@ -66,20 +66,10 @@ internal sealed class RewindSurvey(DisasterRecoveryContext context, Cancellation
 
     private static DateTimeOffset EndOf(DatabaseSnapshot backup) => backup.DataTime ?? backup.Snapshot.Time;
 
-    private async Task<DirectoryPlace?> FindPlaceAsync(IClusterClient cluster, RoleSummary role, string data)
-    {
-        if (role is not { State: "online", Owner: { } owner })
-            return null;
-        var probe = DisasterRecoveryApi.Probe.At(owner);
-        if ((await cluster.CallAsync(probe, new(data), stop)).Place is { } place)
-            return place;
-        return (await cluster.CallAsync(probe, new(PathParts.Parent(data)), stop)).Place is { } parent
-            ? parent with
-            {
-                IsMovable = true,
-            }
+    private async Task<PathFacts?> InspectAsync(IClusterClient cluster, RoleSummary role, string data) =>
+        role is { State: "online", Owner: { } owner }
+            ? (await cluster.CallAsync(DisasterRecoveryApi.InspectPaths.At(owner), new([data]), stop)).Paths[0]
             : null;
-    }
 
     private async Task<RewindFacts> ReadVaultAsync(RewindFacts facts, uint? timeline)
     {

@@ -34,6 +34,11 @@ internal sealed class RoleServices(
         await AwaitAsync("offline", stop);
     }
 
+    public async Task<bool> AreStoppedAsync(CancellationToken stop) =>
+        (await Api.CallAsync(RoleApi.Get.At(role), stop)).Summary.Resources.All(one =>
+            !services.Contains(one.Name) || one.State != "online"
+        );
+
     public async Task StartAsync(CancellationToken stop)
     {
         await SetAsync(RoleApi.OnlineResource, stop);
@@ -46,29 +51,6 @@ internal sealed class RoleServices(
         if (stopRole)
             await roles.StopAsync([role], stop);
         await SetAsync(RoleApi.OnlineResource, stop);
-    }
-
-    /// <summary>Returns once the job is gone, so that its worker no longer writes.</summary>
-    public async Task DeleteJobAsync(string job, CancellationToken stop)
-    {
-        await roles.CallIfPresentAsync(RoleApi.Delete.At(job), stop);
-        await Retry.WhileAsync(
-            context,
-            Retry.OutageLimit,
-            error => error.Code == "role.being-deleted",
-            RequireGoneAsync,
-            stop
-        );
-
-        async Task RequireGoneAsync()
-        {
-            if ((await Api.CallAsync(JobApi.List, stop)).Any(one => one.Name == job))
-                throw new HoldfastException(
-                    ErrorKind.Conflict,
-                    "role.being-deleted",
-                    $"Job {job} is still being deleted."
-                );
-        }
     }
 
     private async Task SetAsync(Contract<Done> state, CancellationToken stop)

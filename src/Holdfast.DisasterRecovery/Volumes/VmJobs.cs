@@ -81,29 +81,7 @@ internal sealed class VmJobs(string clusterId, VmOrder order)
     {
         var roles = await ClusterRoles.ConnectAsync(context, clusterId, stop);
         var names = Restores.Concat([Erase, Replace, Discard]).Select(job => job.Name).ToList();
-        foreach (var name in names)
-            await roles.CallIfPresentAsync(RoleApi.Delete.At(name), stop);
-        await Retry.WhileAsync(
-            context,
-            Retry.OutageLimit,
-            error => error.Code == "role.being-deleted",
-            RequireGoneAsync,
-            stop
-        );
-
-        async Task RequireGoneAsync()
-        {
-            if (
-                (await roles.Api.CallAsync(JobApi.List, stop)).FirstOrDefault(job => names.Contains(job.Name)) is
-                { } left
-            )
-                throw new HoldfastException(
-                    ErrorKind.Conflict,
-                    "role.being-deleted",
-                    $"Job {left.Name} is still being deleted.",
-                    $"See 'holdfast role explain {left.Name}'."
-                );
-        }
+        await new JobRuns(context, roles, role: null).DeleteAsync(names, stop);
     }
 
     private DeclaredJob Restore(VmRestore from, IGrouping<string, string> files, int number)
