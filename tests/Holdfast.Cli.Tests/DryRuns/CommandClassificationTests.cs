@@ -96,7 +96,7 @@ public sealed class CommandClassificationTests
         : agent completion-candidates helper image-helper man-pages management rehearsal volume-worker worker write-back
         database: archive await-start fetch member seed swap
         fleet: run serve
-        recover: plan run-drill save-volume scenarios unfinished
+        recover: plan run-drill save-volume scenarios unfinished vm-files
         sync: lock-guard serve
         """;
 
