@@ -35,7 +35,7 @@ internal static class ClosingSteps
                     context.Warn(
                         "The recovered point is not recorded, because the role may have run since the recovery was "
                             + "interrupted. Until its next backup, another recovery may choose a snapshot from after "
-                            + $"{Phrases.Instant(fork.Point)}."
+                            + $"{Phrases.Instant(fork.Point)}. Make sure that a new backup completes."
                     );
             },
         };
