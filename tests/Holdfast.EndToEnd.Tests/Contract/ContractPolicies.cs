@@ -17,13 +17,19 @@ internal static class ContractPolicies
         Offsite = "offsite",
         Archive = "archive";
 
+    private const string NoRetries = "retries: { transient: 0 }";
     private const string KeepLast = "retention: { keep: { last: 1 } }";
 
     /// <summary>Returns the script that prints a policy.</summary>
     public static string Print(string name, IEnumerable<string> items)
     {
         var list = string.Concat(items.Select(item => $"\n  - {{ {item} }}"));
-        var hook = name == Dumps ? "pre-command: cp /srv/wiki/value /srv/dump" : "";
+        var rules = name switch
+        {
+            Fleet => "",
+            Dumps => $"{NoRetries}, pre-command: cp /srv/wiki/value /srv/dump",
+            _ => NoRetries,
+        };
         var keys =
             name == Fleet
                 ? $$"""
@@ -43,7 +49,7 @@ internal static class ContractPolicies
         return $$"""
             echo "kind: Policy
             name: {{name}}
-            schedule: { when: on-demand, {{hook}} }
+            schedule: { when: on-demand, {{rules}} }
             retention: { keep: { within: 1d } }
             rpo: 3h
             {{keys}}"

@@ -22,7 +22,7 @@ internal class DirectoryKind : ItemKind
         .OnNode("Dump that a pre-command writes")
         .With(Stage.TestRestore, "verification.verify", "The files are compared, but not loaded.")
         .Without(Stage.RecoveryInPlace, "If the pre-command writes a dump, restore its file and load that yourself.")
-        .With(Stage.Rebuild, ItemForm.Rebuild, "The role stays stopped until you have loaded the dump.")
+        .With(Stage.Rebuild, ItemForm.Rebuild, "A role that has only the dump stays stopped until you load it.")
         .With(Stage.BackupAfterRebuild, ItemForm.ResumeJob);
 
     public override ThingKind? Type => ThingKind.Tree;
@@ -73,14 +73,20 @@ internal class DirectoryKind : ItemKind
     internal override ItemForm FormOf(ProtectedThing item, Policy policy, PolicyInventory inventory) =>
         item switch
         {
-            _ when SystemPaths.Overlap(item.Name) => OfSystem,
-            { Node: null, Role: null } when HasSeveralOwners(policy, inventory) => Shared,
+            _ when SystemPaths.Overlap(item.Name) && !IsOnSharedDisk(item, inventory) => OfSystem,
+            { Node: null, Role: null } when HasSeveralOwners(policy, inventory) && !IsOnSharedDisk(item, inventory) => Shared,
             _ when policy.Schedule.Rules.ContainsKey("pre-command") => Dump,
             { Role: not null } => InRole,
             _ => OnNode,
         };
 
     internal override IEnumerable<string> ProbedPaths(ProtectedThing item) => item.Paths;
+
+    private static bool IsOnSharedDisk(ProtectedThing item, PolicyInventory inventory) =>
+        inventory
+            .Things.Where(known => known.Kind == ThingKind.SharedVolume)
+            .SelectMany(disk => disk.Mounts)
+            .Any(mount => $"{item.Name}/".StartsWith($"{mount}/", StringComparison.Ordinal));
 
     private static bool HasSeveralOwners(Policy policy, PolicyInventory inventory) =>
         policy.Schedule.Required.Length != 1 && inventory.Nodes.Count(node => node.RunsJobs) > 1;
