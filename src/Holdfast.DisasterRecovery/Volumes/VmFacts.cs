@@ -15,9 +15,6 @@ internal sealed record VmFacts(ClusterLayout Cluster, LayoutVm Vm, RoleSummary R
     /// <summary>Gets the node that does the work; null if none has the VM's storage.</summary>
     public string? Node { get; init; }
 
-    /// <summary>Gets the account of its agent.</summary>
-    public string User { get; init; } = "";
-
     /// <summary>Gets why other nodes cannot do the work.</summary>
     public IReadOnlyList<string> NodeProblems { get; init; } = [];
 
@@ -52,7 +49,8 @@ internal sealed record VmFacts(ClusterLayout Cluster, LayoutVm Vm, RoleSummary R
         Volumes.Select(volume => ForkHistory.KeyOfVolume(volume.Id)).Concat(Hosts.Select(ForkHistory.KeyOfHost));
 
     /// <summary>Gets the backing files that the snapshot's disks need.</summary>
-    public IEnumerable<string> BackingFiles => Stored.Values.Select(file => file.BackingFile).OfType<string>().Distinct();
+    public IEnumerable<string> BackingFiles =>
+        Stored.Values.Select(file => file.BackingFile).OfType<string>().Distinct();
 
     public LayoutVolume? VolumeOf(string path) =>
         Cluster

@@ -24,13 +24,12 @@ export function DisasterRecovery() {
   const scenarios = useList('/disaster-recovery/scenarios');
   const registered = useList('/vaults');
   const vaults = registered.items.map(({ name }) => name);
-  // A link can preset the scenario and its options.
-  const { scenario: linked, ...preset } = Object.fromEntries(usePlace().query);
-  const [chosen, setChosen] = useState(linked);
+  const { query } = usePlace();
+  const [chosen, setChosen] = useState(query.get('scenario'));
   const scenario = scenarios.items.find(({ name }) => name === chosen);
-  const [edited, setDraft] = useState({ ...emptyDraft, options: preset });
-  const [reached, setStep] = useState(linked ? 1 : 0);
-  const step = scenario ? reached : 0;
+  // A link can choose the scenario and fill in its options.
+  const [edited, setDraft] = useState({ ...emptyDraft, options: Object.fromEntries(query) });
+  const [step, setStep] = useState(chosen ? 1 : 0);
   const [confirming, setConfirming] = useState(false);
   const planning = useChange('POST /disaster-recovery/plan');
   const start = useChange('POST /disaster-recovery/start', ['/operations', '/jobs', '/disaster-recovery/unfinished']);

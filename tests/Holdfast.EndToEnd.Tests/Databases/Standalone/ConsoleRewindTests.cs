@@ -25,7 +25,7 @@ public sealed class ConsoleRewindTests(PostgresLab lab) : IClassFixture<Postgres
         await window.PressAsync("Start recovery…");
         await window.Page.GetByRole(AriaRole.Dialog).GetByRole(AriaRole.Textbox).FillAsync("lab");
         await window.PressAsync("Start recovery");
-        await window.Page.WaitForURLAsync("**/operations/**");
+        await lab.UntilAsync(() => window.Page.Url.Contains("/operations/", StringComparison.Ordinal), "it starts");
 
         await lab.AwaitRecoveryJobAsync();
         Assert.Equal("1", await lab.RowsAsync());
