@@ -74,7 +74,8 @@ internal class DirectoryKind : ItemKind
         item switch
         {
             _ when SystemPaths.Overlap(item.Name) && !IsOnSharedDisk(item, inventory) => OfSystem,
-            { Node: null, Role: null } when HasSeveralOwners(policy, inventory) && !IsOnSharedDisk(item, inventory) => Shared,
+            { Node: null, Role: null } when HasSeveralOwners(policy, inventory) && !IsOnSharedDisk(item, inventory) =>
+                Shared,
             _ when policy.Schedule.Rules.ContainsKey("pre-command") => Dump,
             { Role: not null } => InRole,
             _ => OnNode,
