@@ -42,7 +42,10 @@ needs_of() {
         ;;
       replicated-disks) needs+=("${machine_needs[@]}" "${console_needs[@]}" drbdsetup socat smbd smbclient) ;;
       two-servers) needs+=("${recovery_needs[@]}" "${container_needs[@]}" "${machine_needs[@]}" smbclient) ;;
-      disaster) needs+=("${recovery_needs[@]}" "${container_needs[@]}" "${console_needs[@]}" "${database_needs[@]}" cpio sqlite3) ;;
+      disaster)
+        needs+=("${recovery_needs[@]}" "${container_needs[@]}" "${console_needs[@]}" "${database_needs[@]}" sqlite3)
+        needs+=(qemu-system-x86_64 qemu-img cpio depmod busybox sfdisk /usr/lib/grub/i386-pc/boot.img)
+        ;;
       contract) needs+=("${recovery_needs[@]}" "${database_needs[@]}") ;;
       disaster-*) needs+=("${recovery_needs[@]}" "${container_needs[@]}" "${machine_needs[@]}" sqlite3) ;;
       management)
@@ -71,7 +74,7 @@ fetch_for() {
     fi
     case $selection in
       replicated-disks) need_kernel ;;
-      resources | backup | sync-shares | instant | images | volume* | disaster-*) need_kernel; need_guest_agent ;;
+      resources | backup | sync-shares | instant | images | volume* | disaster*) need_kernel; need_guest_agent ;;
     esac
   done
 }

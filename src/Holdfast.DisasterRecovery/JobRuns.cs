@@ -81,11 +81,20 @@ internal sealed class JobRuns(DisasterRecoveryContext context, ClusterRoles role
     {
         foreach (var job in jobs)
             await roles.CallIfPresentAsync(RoleApi.Delete.At(job), stop);
-        await Retry.WhileAsync(context, Retry.OutageLimit, error => error.Code == "role.being-deleted", RequireGoneAsync, stop);
+        await Retry.WhileAsync(
+            context,
+            Retry.OutageLimit,
+            error => error.Code == "role.being-deleted",
+            RequireGoneAsync,
+            stop
+        );
 
         async Task RequireGoneAsync()
         {
-            if ((await roles.Api.CallAsync(JobApi.List, stop)).FirstOrDefault(job => jobs.Contains(job.Name)) is { } left)
+            if (
+                (await roles.Api.CallAsync(JobApi.List, stop)).FirstOrDefault(job => jobs.Contains(job.Name)) is
+                { } left
+            )
                 throw new HoldfastException(
                     ErrorKind.Conflict,
                     "role.being-deleted",

@@ -73,7 +73,12 @@ public sealed partial class RebuildTests
     [InlineData("43", 5, "0/3000100", true)]
     [InlineData("42", 4, "0/3000100", true)]
     [InlineData("42", 5, "0/2FFFFF8", true)]
-    public void A_database_that_is_not_at_its_planned_point_is_noticed(string id, int timeline, string lsn, bool differs)
+    public void A_database_that_is_not_at_its_planned_point_is_noticed(
+        string id,
+        int timeline,
+        string lsn,
+        bool differs
+    )
     {
         var first = new DatabasePromotion(Noon, PromotionKind.Initial, null, "x", timeline, lsn, 0, false);
 

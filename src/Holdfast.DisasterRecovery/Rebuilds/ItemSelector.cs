@@ -25,19 +25,6 @@ internal sealed class ItemSelector(
     IReadOnlyList<Snapshot> snapshots
 )
 {
-    // A new host has its own. Nothing in, or containing, one of these is restored.
-    private static readonly string[] SystemPaths =
-    [
-        "/boot",
-        "/dev",
-        "/etc",
-        "/opt/holdfast",
-        "/usr/bin",
-        "/usr/lib",
-        "/var/lib/holdfast",
-        "/var/log",
-    ];
-
     private readonly ClusterView _view = backup.ToView();
     private readonly PolicyJobMapper _renamer = new(mapping);
     private readonly ItemJobs _jobs = new(backup, mapping);
@@ -180,7 +167,7 @@ internal sealed class ItemSelector(
         item = item with { Role = role?.Name.Value };
         if (former.Volumes.Where(one => PathParts.IsIn(item.Path, one.Path)).MaxBy(one => one.Path.Length) is { } disk)
             return item with { Volume = disk };
-        if (SystemPaths.Any(system => PathParts.IsIn(system, item.Path) || PathParts.IsIn(item.Path, system)))
+        if (SystemPaths.Overlap(item.Path))
             return null;
 
         // What any node could back up is on network storage, which may still be in use.

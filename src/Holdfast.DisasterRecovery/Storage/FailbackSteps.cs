@@ -38,7 +38,10 @@ internal sealed class FailbackSteps(RecoveryPlan plan, IFailbackDisks? targets =
         foreach (var role in Roles)
         {
             if (FailbackPlanner.BackupsOf(plan, role) is [_, ..] jobs)
-                yield return ClosingSteps.StartBackups(plan.ClusterId, jobs, role) with { Id = $"protect:{role}" };
+                yield return ClosingSteps.StartBackups(plan.ClusterId, jobs, role) with
+                {
+                    Id = $"protect:{role}",
+                };
         }
     }
 

@@ -259,6 +259,7 @@ public sealed partial class VolumeRecoveryTests(ManagedNodesWithDiskAndSpare lab
 
         var owner = await lab.OnlineAsync(Role);
         Assert.Equal(checksums, await owner.ShellAsync(Checksums));
+        await Cluster.CommandAsync(a, "job", "run", "nightly", "--wait"); // It follows the recovery's own backup.
         await owner.ShellAsync($"echo newer >{Data}/newer");
         await Cluster.CommandAsync(a, "job", "run", (await JobsAsync("recover-")).Single(), "--wait");
         Assert.Equal("newer\n", await owner.ShellAsync($"cat {Data}/newer"));

@@ -24,7 +24,7 @@ internal sealed class VmCapture(AssignedVm vm, TimeProvider time) : IAsyncDispos
             ErrorKind.Unavailable,
             "vm-backup.failed",
             $"The disks of VM {role} cannot be backed up: {cause}. No snapshot was saved.",
-            "The guest is not affected, and the run is retried."
+            $"The run is retried. Check the guest with 'holdfast role show {role}'."
         );
 
     /// <summary>Waits for any other backup of the guest, and captures it.</summary>

@@ -32,7 +32,8 @@ function useEarlyListing(store: string, snapshot: string, paths: string[] | unde
 /** Files, images and machines. A snapshot that is not in the catalog has no timeline, but can still be restored. */
 export function SnapshotFlow({ vault, source, snapshot }: { vault: string; source: string; snapshot: string | null }) {
   const id = snapshot ?? source;
-  const found = useGet('/snapshots', { vault, id, limit: 1 });
+  // The catalog learns which volumes a new snapshot holds only at the vault's next listing.
+  const found = useGet('/snapshots', { vault, id, limit: 1 }, 10_000);
   const to = useTimelineEnd();
   const points = usePaged(snapshot ? null : '/snapshots', (one) => one.id, { vault, source, to }, pageSize);
   const row = [...(found.data?.items ?? []), ...points.items].find((one) => one.id.startsWith(id));
