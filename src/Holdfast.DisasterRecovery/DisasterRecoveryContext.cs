@@ -6,6 +6,7 @@ using Holdfast.DisasterRecovery.Keys;
 using Holdfast.DisasterRecovery.Manifests;
 using Holdfast.Protection.Reporting;
 using Holdfast.Vault.Backends;
+using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Repository;
 using Holdfast.Vault.Snapshots;
 
@@ -70,7 +71,7 @@ internal sealed class DisasterRecoveryContext : IDisposable
 
     /// <summary>All snapshots, oldest first. The list is read once.</summary>
     public async Task<IReadOnlyList<Snapshot>> SnapshotsAsync(CancellationToken cancellationToken) =>
-        _snapshots ??= await SnapshotFiles.ListAsync(Vault, VaultWarnings.LeftOut(Warn), cancellationToken);
+        _snapshots ??= await ListSnapshotsAsync(cancellationToken);
 
     /// <summary>The data that the vault can supply. Its pack files are listed once.</summary>
     public async Task<AvailableBlobs> BlobsAsync(CancellationToken cancellationToken) =>
@@ -192,5 +193,19 @@ internal sealed class DisasterRecoveryContext : IDisposable
         return _fixedManifests.TryGetValue(id, out var planned)
             ? (await SnapshotsAsync(cancellationToken)).FirstOrDefault(one => one.LastingId == planned)
             : await Manifests.SelectAsync(new(now) { Cluster = id, AsOf = asOf }, cancellationToken);
+    }
+
+    private async Task<IReadOnlyList<Snapshot>> ListSnapshotsAsync(CancellationToken cancellationToken)
+    {
+        var snapshots = await SnapshotFiles.ListAsync(Vault, VaultWarnings.LeftOut(Warn), cancellationToken);
+
+        // A backup may have finished since the index was read, and its snapshot would look damaged.
+        if (snapshots.Any(one => !Vault.Index.TryFind(BlobKind.Tree, one.Tree, out _)))
+        {
+            await Vault.LoadIndexAsync((_, error) => Warn(error.Message), cancellationToken);
+            _blobs = null;
+        }
+
+        return snapshots;
     }
 }

@@ -101,6 +101,12 @@ internal sealed class DisasterRecoveryRunner(DisasterRecoveryContext context, Jo
                 error
             );
         }
+        catch (HoldfastException error) when (CancelsOn(error, scenario, journals.ReadCurrent()!.Plan))
+        {
+            var failed = journals.ReadCurrent()! with { Error = error.Message };
+            var state = await CancelAsync(scenario, failed, cancellationToken);
+            throw new HoldfastException(error.Kind, error.Code, $"{error.Message} {state}", error.Hint, error);
+        }
         catch (HoldfastException error)
         {
             journals.Save(journal = journals.ReadCurrent()! with { Error = error.Message });
@@ -141,6 +147,10 @@ internal sealed class DisasterRecoveryRunner(DisasterRecoveryContext context, Jo
         await CloseAsync(journal, state.Add, cancellationToken);
         return string.Join(' ', [.. state, journal.UndoHint()]).Trim();
     }
+
+    private static bool CancelsOn(HoldfastException error, IDisasterScenario scenario, RecoveryPlan plan) =>
+        plan.Steps.FirstOrDefault(step => !step.Done) is { } failed
+        && scenario.StepsOf(plan).Any(step => step.Id == failed.Id && step.FinalErrors.Contains(error.Code));
 
     private static string NewId() => RandomNumberGenerator.GetHexString(16, lowercase: true);
 

@@ -45,4 +45,7 @@ internal sealed record ScenarioStep(
 
     /// <summary>Gets a warning for a recovery that has begun and that stops before this step is done.</summary>
     public string? WarningIfPending { get; init; }
+
+    /// <summary>Gets the codes of the errors that a resume cannot mend. They cancel the recovery.</summary>
+    public IReadOnlyList<string> FinalErrors { get; init; } = [];
 }

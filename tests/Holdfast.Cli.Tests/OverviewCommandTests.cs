@@ -23,4 +23,16 @@ public sealed class OverviewCommandTests
         Assert.Contains("Is everything protected? unknown", ran.Lines);
         Assert.Contains(evidence, ran.Out, StringComparison.Ordinal);
     }
+
+    [Fact]
+    public async Task A_role_whose_server_is_offline_does_not_count_as_running()
+    {
+        await using var agent = await FakeAgent.StartAsync();
+        var role = Samples.Role() with { Resources = [new("server", "process", "offline", "")] };
+        agent.On("GET /v1/cluster", Samples.Status(role, Samples.Node(), "ok"));
+
+        var ran = await agent.RunAsync("status");
+
+        Assert.Contains("web: partly offline", ran.Out, StringComparison.Ordinal);
+    }
 }

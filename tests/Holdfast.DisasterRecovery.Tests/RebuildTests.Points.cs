@@ -59,6 +59,8 @@ public sealed partial class RebuildTests
 
         Assert.Empty(order.Backups);
         Assert.Contains(order.Remaining, line => line.Contains("--replaces-vault /vault"));
+        var unused = RebuildPlanner.Plan(facts with { LostVaults = ["/other"] });
+        Assert.DoesNotContain(unused.Remaining!, line => line.Contains("was not found"));
     }
 
     [Fact]

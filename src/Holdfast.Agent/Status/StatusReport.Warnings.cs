@@ -14,6 +14,7 @@ using Holdfast.Cluster.Volumes;
 using Holdfast.Configuration;
 using Holdfast.Contracts.Databases;
 using Holdfast.Contracts.Formatting;
+using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Volumes;
 
@@ -26,6 +27,13 @@ internal sealed partial class StatusReport
         $"{what} is in maintenance until {maintenance.Until.UtcDateTime:yyyy-MM-dd HH:mm} UTC"
         + $"{(maintenance.Reason is { } reason ? $" ({reason})" : "")}: automatic recovery is disabled. "
         + $"To end it: {end}";
+
+    // A rewind's restore job exists until its server has passed the check.
+    private static IEnumerable<string> RewoundRoles(ClusterView view) =>
+        from job in view.Roles.Values.Select(role => role.Value)
+        where !job.Deleting && job.Resources.Any(one => one.Properties.ContainsKey(RestoreJob.FinalPathKey))
+        from affinity in job.Affinity
+        select affinity.Role.Value;
 
     private IEnumerable<ClusterWarning> Warnings(
         ClusterView view,
@@ -56,6 +64,12 @@ internal sealed partial class StatusReport
             yield return new(
                 $"{WriteBackRules.Held(role).Message} {WriteBackRules.Held(role).Hint}",
                 SuggestedAction.Show($"role:{role.Name}")
+            );
+        foreach (var role in RewoundRoles(view))
+            yield return new(
+                $"A database rewind of role {role} is running or was interrupted, so its server may be stopped. "
+                    + "Run 'holdfast recover status' on the node where it was started.",
+                SuggestedAction.Show($"role:{role}")
             );
         foreach (var path in failsafePaths?.Warnings ?? [])
             yield return new(path);

@@ -18,6 +18,8 @@ public static class StatusRules
     private const int MostNamed = 2;
 
     private static readonly string[] WorstFirst = [No, Unknown, Partly, Yes];
+    private const string PartlyOffline = "partly offline";
+
     private static readonly string[] Severities = ["critical", "warning", "info"];
 
     /// <param name="errors">Why the arguments that are null could not be read.</param>
@@ -55,7 +57,9 @@ public static class StatusRules
         [
             cluster.Stopped ? new("Cluster", No, "stopped") : null,
             Tally("Roles", "online", roles.Select(role => (role.Name, StateOf(role, cluster))), state =>
-                state is "starting" or "stopping" or "releasing" or "moving" or "migrating" ? Partly : No
+                state is "starting" or "stopping" or "releasing" or "moving" or "migrating" or PartlyOffline
+                    ? Partly
+                    : No
             ),
             Tally("Nodes", "up", nodes.Select(node => (node.Name, node.State)), _ => Partly),
             Tally("Volumes", "online", volumes.Select(volume => (volume.Name, Phrases.Word(volume.State)))),
@@ -66,6 +70,9 @@ public static class StatusRules
     private static string StateOf(RoleSummary role, ClusterStatus cluster) =>
         cluster.Nodes.Any(node => node.Name == role.Owner && node.State == "down") ? "its node is down"
         : role is { State: "offline", Desired: DesiredState.Offline } ? "stopped"
+        : role.State == "online"
+        && role.Resources.Any(one => one is { State: "offline", Type: not JobRoles.ResourceType })
+            ? PartlyOffline
         : role.State;
 
     private static string StateOf(SyncInfo sync) =>

@@ -288,12 +288,14 @@ internal static class RebuildPlanner
         foreach (var item in facts.Mapping.IsRehearsal ? [] : facts.Items.Where(rules.MustBeLoaded))
             yield return $"Load the dump in {item.Name} into its database. Job {item.Source} stays paused, because "
                 + "its next run would overwrite the dump.";
-        foreach (var vault in facts.LostVaults)
+        var targets = facts.Roles.Select(StartRules.OptionsOf).OfType<VaultJob>().Select(job => job.Vault.Location);
+        foreach (var vault in facts.LostVaults.Intersect(targets.Select(location => location.TrimEnd('/'))))
             yield return $"The vault {vault} was not found, so the backups into it stay paused. If this vault takes "
                 + $"its place, rebuild with --replaces-vault {PlanText.Quote(vault)}. Otherwise, change the policies.";
         if (facts.Roles.Any(role => CopiesFromReplacedVault(role, facts.Mapping)))
             yield return $"This vault was the copy of {facts.Mapping.FormerVault} and now takes its place, so the "
-                + "backups have no second copy. Create another vault, and copy to it.";
+                + "backups have no second copy. Add a copy to another vault, with the same retention. Keep this vault "
+                + "among the policy's copies until the new one has all snapshots: its retention protects the archive.";
         foreach (var policy in facts.Mapping.IsRehearsal ? [] : facts.Policies)
         {
             var named = policy.Things.Select(one => ConfigurationMapper.IsNamedAfterNode(one) ? one.Name : one.Node);

@@ -31,7 +31,11 @@ internal sealed class RewindSteps(RecoveryPlan plan)
         return
         [
             Step("save", $"Save the newest log with {logs}", SaveAsync),
-            Step("restore", _order.Restore.Description, RestoreAsync),
+            // A partial restore may have filled the disk of the running server.
+            Step("restore", _order.Restore.Description, RestoreAsync) with
+            {
+                FinalErrors = ["recover.blocked", "database.point-differs"],
+            },
             Step("stop", $"Stop {services} of role {role}, and save the rest of the log", StopAsync),
             Step(
                 "swap",
@@ -148,18 +152,8 @@ internal sealed class RewindSteps(RecoveryPlan plan)
     private async Task RestoreAsync(DisasterRecoveryContext context, RoleServices role, CancellationToken stop)
     {
         await role.MountAsync(stop);
-        try
-        {
-            await role.Jobs.RunAsync(_order.Restore, stop);
-            context.Say($"  {Point.Require(await ReadPointAsync(role, stop))}");
-        }
-        catch (HoldfastException error) when (error.Code is "recover.blocked" or "database.point-differs")
-        {
-            // It may have filled the disk of the running server, and the next attempt needs an empty directory.
-            await DeleteJobsAsync(context, role, stop);
-            await DiscardAsync(role, stop);
-            throw;
-        }
+        await role.Jobs.RunAsync(_order.Restore, stop);
+        context.Say($"  {Point.Require(await ReadPointAsync(role, stop))}");
     }
 
     private async Task StopAsync(DisasterRecoveryContext context, RoleServices role, CancellationToken stop)

@@ -28,11 +28,13 @@ public sealed record RestoreJob(
         "immediate",
     ];
 
+    public const string FinalPathKey = "final-path";
+
     /// <summary>Gets the keys that change the replay of a binary log.</summary>
     public static IReadOnlyList<string> ReplayKeys { get; } = ["skip-gtids", "skip-tables", "server-options"];
 
     /// <summary>Gets the keys that need the record format of forks.</summary>
-    public static IReadOnlyList<string> RecoveryKeys { get; } = ["delete", "ownership-by-name", "final-path"];
+    public static IReadOnlyList<string> RecoveryKeys { get; } = ["delete", "ownership-by-name", FinalPathKey];
 
     public static JobKind<RestoreJob> Kind { get; } =
         new(
@@ -76,7 +78,7 @@ public sealed record RestoreJob(
                     "replace-source",
                     "The restored server replaces the source and continues its backups: on or off (the default, an isolated copy)."
                 ),
-                Text("final-path", "With replace-source: the data directory whose place the target will take."),
+                Text(FinalPathKey, "With replace-source: the data directory whose place the target will take."),
                 Text("dump", "Write this database of the server as SQL, instead of restoring a data directory."),
                 Phrases("tables", "The tables to dump. The default is all."),
                 SharedKeys.Programs,
@@ -136,7 +138,7 @@ public sealed record RestoreJob(
                 .Add("base", database.Base)
                 .Add("until-snapshot", database.UntilSnapshot)
                 .Add("replace-source", database.ReplaceSource)
-                .Add("final-path", FinalPath)
+                .Add(FinalPathKey, FinalPath)
                 .Add("dump", database.Only)
                 .Add("tables", database.Tables)
                 .Add("programs", Programs);
@@ -158,12 +160,12 @@ public sealed record RestoreJob(
         if (reader.Switch("delete") && !reader.Switch("overwrite"))
             reader.Refuse("delete", "needs overwrite: on.");
         if (!reader.Switch("replace-source"))
-            reader.RefuseAny("needs replace-source: on.", "final-path");
+            reader.RefuseAny("needs replace-source: on.", FinalPathKey);
         if (reader.Has("database"))
             return new(vault, target, null, [], Overwrite: false, ReadDatabase(reader))
             {
                 Programs = reader.Path("programs"),
-                FinalPath = reader.Path("final-path"),
+                FinalPath = reader.Path(FinalPathKey),
             };
 
         reader.RefuseAny(

@@ -26,6 +26,7 @@ public sealed class MariaDbRewindFailureTests(MariaDbLab lab) : IClassFixture<Ma
         // Only a restored directory has this file.
         await lab.RunAsync("echo holdfast.cnf >/srv/refused");
         Assert.Contains("'holdfast recover cancel' returns role shop", await lab.RefusalAsync($"{rewind} --yes"));
+        Assert.Contains("rewind of role shop", await lab.RunAsync("holdfast cluster status 2>&1 || true"));
         Assert.Contains("returns to its data directory", await lab.RunAsync("holdfast recover cancel --dry-run"));
         Assert.Contains("has its data from before the rewind", await lab.RunAsync("holdfast recover cancel --yes"));
         Assert.Equal("1,2", await lab.RowsAsync());

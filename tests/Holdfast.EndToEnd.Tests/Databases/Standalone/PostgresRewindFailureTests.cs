@@ -19,7 +19,6 @@ public sealed class PostgresRewindFailureTests(PostgresLab lab) : IClassFixture<
         // The plan cannot know that the server has no newer WAL.
         var idle = await lab.RunAsync("date -u +%FT%T.%6NZ");
         Assert.Contains("The WAL in the vault ends at", await lab.RefusalAsync(Rewind(idle)));
-        await lab.RunAsync(Cancel);
         Assert.Equal(start, await lab.QueryAsync("select pg_postmaster_start_time()"));
         Assert.Equal("", await lab.RunAsync("find /srv/shop -maxdepth 1 -name 'data.*'"));
 

@@ -132,9 +132,11 @@ function roleCheck({ roles, nodes }: ClusterStatus): Check | null {
   const down = new Set(nodes.filter(({ state }) => state === 'down').map(({ name }) => name));
   const members = roles
     .filter((role) => !isJob(role))
-    .map(({ name, state, desired, owner }): Member => {
+    .map(({ name, state, desired, owner, resources }): Member => {
       // A role keeps its last reported state until it is reassigned.
       if (owner && down.has(owner)) return { name, state: 'its node is down', tone: 'bad' };
+      if (state === 'online' && resources.some((one) => one.state === 'offline' && one.type !== 'job'))
+        return { name, state: 'partly offline', tone: 'warn' };
       if (state === 'online') return { name, state, tone: 'ok' };
       if (state === 'offline' && desired === 'offline') return { name, state: 'stopped on request', tone: 'calm' };
       return { name, state, tone: toneOf(state) === 'busy' ? 'warn' : 'bad' };
