@@ -28,7 +28,7 @@ public sealed class OverviewCommandTests
     public async Task A_role_whose_server_is_offline_does_not_count_as_running()
     {
         await using var agent = await FakeAgent.StartAsync();
-        var role = Samples.Role() with { Resources = [new("server", "process", "offline", "")] };
+        var role = Samples.Role().Replace("ip-address\",\"state\":\"online", "ip-address\",\"state\":\"offline");
         agent.On("GET /v1/cluster", Samples.Status(role, Samples.Node(), "ok"));
 
         var ran = await agent.RunAsync("status");
