@@ -4,7 +4,16 @@ namespace Holdfast.Contracts.DisasterRecovery;
 public static class SystemPaths
 {
     private static readonly string[] All =
-    ["/boot", "/dev", "/etc", "/opt/holdfast", "/usr/bin", "/usr/lib", "/var/lib/holdfast", "/var/log"];
+    [
+        "/boot",
+        "/dev",
+        "/etc",
+        "/opt/holdfast",
+        "/usr/bin",
+        "/usr/lib",
+        "/var/lib/holdfast",
+        "/var/log",
+    ];
 
     /// <summary>Whether an absolute path is in one of them, or contains one.</summary>
     public static bool Overlap(string path) => All.Any(system => IsIn(path, system) || IsIn(system, path));
