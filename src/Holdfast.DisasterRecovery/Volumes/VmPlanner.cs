@@ -75,7 +75,7 @@ internal static class VmPlanner
             Warnings = [.. plan.Warnings, .. VmChecks.Warnings(facts, order)],
             EstimatedSeconds = Math.Ceiling(RestartSeconds + (plan.Snapshots.Sum(one => one.Bytes) / BytesPerSecond)),
             CancelEffect = order is { Restore: not null, Kept: not null }
-                ? "Until the VM's files are replaced, cancelling deletes the restored copies and leaves the VM as it was."
+                ? "Until the VM's files are replaced, cancelling deletes the restored copies and changes nothing else."
                 : null,
             Parameters = order.ToParameters(),
         };
