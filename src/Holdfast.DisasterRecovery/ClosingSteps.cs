@@ -33,9 +33,9 @@ internal static class ClosingSteps
                     await RecordForkAsync(context, clusterId, fork, stop);
                 else
                     context.Warn(
-                        "The recovered point is not recorded, because the role may have run since the recovery was "
-                            + "interrupted. Until its next backup, another recovery may choose a snapshot from after "
-                            + $"{Phrases.Instant(fork.Point)}. Make sure that a new backup completes."
+                        "No fork is recorded, because the role may have run while this recovery was interrupted. "
+                            + "Back up the role now. Until then, another recovery may choose a rejected snapshot from "
+                            + $"after {Phrases.Instant(fork.Point)}."
                     );
             },
         };
@@ -47,14 +47,6 @@ internal static class ClosingSteps
     public static RecoveryFork? ForkIn(RecoveryPlan plan) =>
         plan.Parameters.TryGetValue(ForkKey, out var json)
             ? JsonSerializer.Deserialize(json, ApiJson.Default.RecoveryFork)
-            : null;
-
-    /// <summary>Says what a cluster forgets when it records one more fork; null if nothing.</summary>
-    public static string? DescribeForgotten(IReadOnlyList<RecoveryFork>? forks) =>
-        forks is [var oldest, ..] && forks.Count >= RecoveryFork.MostKept
-            ? $"The cluster remembers its last {RecoveryFork.MostKept} recoveries, so it forgets the one at "
-                + $"{Phrases.Instant(oldest.At)}. Unless that data has been backed up since, the snapshots that it "
-                + "rejected can be chosen again."
             : null;
 
     /// <param name="role">The role that has to run for these backups; null for none.</param>
@@ -71,8 +63,13 @@ internal static class ClosingSteps
     )
     {
         var cluster = await context.ConnectAsync(clusterId, token);
-        if (DescribeForgotten((await cluster.CallAsync(DisasterRecoveryApi.GetLayout, token)).Forks) is { } forgotten)
-            context.Warn(forgotten);
+        var forks = (await cluster.CallAsync(DisasterRecoveryApi.GetLayout, token)).Forks;
+        if (forks?.Count >= RecoveryFork.MostKept)
+            context.Warn(
+                $"The cluster keeps {RecoveryFork.MostKept} forks, so it drops the one of "
+                    + $"{Phrases.Instant(forks[0].At)}. If that recovery's data has had no backup since, a later "
+                    + "recovery may choose a snapshot that it rejected."
+            );
         await cluster.CallAsync(DisasterRecoveryApi.RecordFork, fork, token);
     }
 

@@ -1,3 +1,5 @@
+using System.Security.Cryptography;
+using System.Text;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Roles;
 using Holdfast.Contracts;
@@ -13,10 +15,15 @@ namespace Holdfast.DisasterRecovery;
 /// <param name="role">The role that they run with. If it fails or is stopped, the wait ends with an error.</param>
 internal sealed class JobRuns(DisasterRecoveryContext context, ClusterRoles roles, string? role)
 {
+    /// <summary>Eight characters that stand for a text in the name of a job.</summary>
+    public static string Digest(string text) =>
+        Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)), 0, 4);
+
     /// <summary>Declares a job and runs it, unless its ledger shows that it has completed.</summary>
+    /// <param name="hint">What to do if it does not complete.</param>
     /// <returns>Null if the administrator has stopped the job.</returns>
     /// <exception cref="HoldfastException"><c>recover.blocked</c> if it does not complete.</exception>
-    public async Task<RunInfo?> RunOnceAsync(DeclaredJob job, CancellationToken stop)
+    public async Task<RunInfo?> RunOnceAsync(DeclaredJob job, string? hint, CancellationToken stop)
     {
         await Retry.WhileAsync(
             context,
@@ -34,7 +41,7 @@ internal sealed class JobRuns(DisasterRecoveryContext context, ClusterRoles role
         for (var shown = state.Reason; state.Last?.Id != run; state = await ReadAsync(job.Name, stop))
         {
             if (state.Status == JobStatus.Disabled)
-                throw Stopped(job);
+                throw Stopped(job, hint);
             if (state.Reason != shown)
                 context.Say($"  {job.Name}: {shown = state.Reason}");
             await PauseAsync(stop);
@@ -49,10 +56,7 @@ internal sealed class JobRuns(DisasterRecoveryContext context, ClusterRoles role
                 ErrorKind.Conflict,
                 "recover.blocked",
                 $"Job {job.Name} did not complete: {state.Last.Reason.TrimEnd('.')}.",
-                role is not null
-                    ? null
-                    : "If a file is in the way, move it away. If you have restored this data yourself, "
-                        + $"skip the step with 'holdfast role stop {job.Name}'."
+                hint
             );
         if (log.Lines.Count == 0)
             context.Say($"  {state.Last.Reason}");
@@ -60,15 +64,15 @@ internal sealed class JobRuns(DisasterRecoveryContext context, ClusterRoles role
     }
 
     /// <summary>Runs a job that cannot be skipped.</summary>
-    public async Task<RunInfo> RunAsync(DeclaredJob job, CancellationToken stop) =>
-        await RunOnceAsync(job, stop) ?? throw Stopped(job);
+    public async Task<RunInfo> RunAsync(DeclaredJob job, string? hint, CancellationToken stop) =>
+        await RunOnceAsync(job, hint, stop) ?? throw Stopped(job, hint);
 
     /// <summary>Runs a job that may safely run again, and leaves nothing of it.</summary>
     public async Task RunAndDeleteAsync(DeclaredJob job, CancellationToken stop)
     {
         try
         {
-            await RunAsync(job, stop);
+            await RunAsync(job, hint: null, stop);
         }
         finally
         {
@@ -130,14 +134,8 @@ internal sealed class JobRuns(DisasterRecoveryContext context, ClusterRoles role
         return await AwaitAsync(job, run => !earlier.Contains(run.Id), stop);
     }
 
-    private static HoldfastException Stopped(DeclaredJob job) =>
-        new(
-            ErrorKind.Conflict,
-            "recover.blocked",
-            $"Job {job.Name} was stopped before it completed.",
-            $"Start it with 'holdfast role start {job.Name}' and run this command again. "
-                + "If the job stays stopped, a rebuild skips its data."
-        );
+    private static HoldfastException Stopped(DeclaredJob job, string? hint) =>
+        new(ErrorKind.Conflict, "recover.blocked", $"Job {job.Name} was stopped before it completed.", hint);
 
     // A run that failed while the server stopped would hold up the next one for its whole delay.
     private async Task CancelRetryAsync(string job, CancellationToken stop)

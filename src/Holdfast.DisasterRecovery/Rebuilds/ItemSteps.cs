@@ -71,7 +71,10 @@ internal sealed class ItemSteps(string clusterId, ItemOrder order)
     private async Task RunAsync(DisasterRecoveryContext context, DeclaredJob job, CancellationToken stop)
     {
         var jobs = new JobRuns(context, await ClusterRoles.ConnectAsync(context, clusterId, stop), role: null);
-        if (await jobs.RunOnceAsync(job, stop) is not { } run)
+        var hint =
+            $"If a file is in the way, move it away. A stopped job is skipped: use 'holdfast role stop {job.Name}' if "
+            + $"you have restored this data yourself, and otherwise 'holdfast role start {job.Name}'.";
+        if (await jobs.RunOnceAsync(job, hint, stop) is not { } run)
             context.Warn($"This step is skipped, because job {job.Name} is stopped.");
         else if (job.Point is { } planned && ReachedPoint.Of(run.Figures) is { } reached)
             context.Say($"  {planned.Require(reached)}");

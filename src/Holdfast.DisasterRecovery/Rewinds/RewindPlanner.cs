@@ -1,5 +1,3 @@
-using System.Security.Cryptography;
-using System.Text;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Roles;
 using Holdfast.Cluster.Settings;
@@ -131,7 +129,7 @@ internal static class RewindPlanner
         var (database, data) = (facts.Database, facts.Database.Directory);
         // Every rewind that moves a directory records a fork, so no two of them have the same suffix.
         var lastFork = facts.Cluster.Forks?.Max(fork => (DateTimeOffset?)fork.At);
-        var suffix = Digest($"{facts.Target.UtcTicks} {lastFork?.UtcTicks}");
+        var suffix = JobRuns.Digest($"{facts.Target.UtcTicks} {lastFork?.UtcTicks}");
         var (restored, id) = ($"{data}.rewind-{suffix}", restore.Base.Facts.Id);
         var point = new DatabaseWanted(
             database.Name,
@@ -168,8 +166,5 @@ internal static class RewindPlanner
     }
 
     // A role's name may already be as long as a job's can be.
-    private static string JobPrefixOf(string role) => $"rewind-{Digest(role)}-";
-
-    private static string Digest(string text) =>
-        Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)), 0, 4);
+    private static string JobPrefixOf(string role) => $"rewind-{JobRuns.Digest(role)}-";
 }

@@ -72,13 +72,14 @@ internal sealed class RewindSteps(RecoveryPlan plan)
     public async Task<string> CancelAsync(DisasterRecoveryContext context, CancellationToken stop)
     {
         var role = await ConnectAsync(context, stop);
+        var timeline = (await role.Jobs.FindPointAsync(_order.Restore, stop))?.NewTimeline;
         await DeleteJobsAsync(context, role, stop);
         if (IsDone("check"))
             return $"The database is rewound. Run its backups {string.Join(", ", _order.BaseJobs)}. {Kept()}";
 
         try
         {
-            return await PutBackAsync(context, role, stop);
+            return await PutBackAsync(context, role, timeline, stop);
         }
         catch (HoldfastException error) when (error.Code is "role.failed" or "role.not-found")
         {
@@ -87,7 +88,12 @@ internal sealed class RewindSteps(RecoveryPlan plan)
         }
     }
 
-    private async Task<string> PutBackAsync(DisasterRecoveryContext context, RoleServices role, CancellationToken stop)
+    private async Task<string> PutBackAsync(
+        DisasterRecoveryContext context,
+        RoleServices role,
+        uint? timeline,
+        CancellationToken stop
+    )
     {
         var state = $"Role {_order.Role} has its data from before the rewind.";
         if (IsDone("stop"))
@@ -101,7 +107,7 @@ internal sealed class RewindSteps(RecoveryPlan plan)
         {
             await UndoForkAsync(context, role, stop);
             state += $" The restored directory is kept as {_order.Restored}. Delete it when you no longer need it.";
-            if (Point.Timeline is not null)
+            if (Point.Timeline is not null && !await TryWithdrawAsync(context, role, timeline, stop))
                 state += " If its server began a timeline, later restores ask which one to follow.";
         }
         else
@@ -152,7 +158,7 @@ internal sealed class RewindSteps(RecoveryPlan plan)
     private async Task RestoreAsync(DisasterRecoveryContext context, RoleServices role, CancellationToken stop)
     {
         await role.MountAsync(stop);
-        await role.Jobs.RunAsync(_order.Restore, stop);
+        await role.Jobs.RunAsync(_order.Restore, hint: null, stop);
         context.Say($"  {Point.Require(await ReadPointAsync(role, stop))}");
     }
 
@@ -165,20 +171,52 @@ internal sealed class RewindSteps(RecoveryPlan plan)
             return;
         try
         {
-            await TimelineReservation.RenewAsync(
-                context.Vault,
-                _order.Database,
-                _order.DatabaseId,
-                timeline,
-                context.Time,
-                stop
-            );
+            await RenewReservationAsync(context, timeline, withdraw: false, stop);
         }
         catch (HoldfastException error)
         {
             context.Warn($"Later restores may need --timeline {timeline}, because it is not reserved: {error.Message}");
         }
     }
+
+    // The spool must be empty first, because WAL that arrives after the withdrawal puts the timeline back in use.
+    private async Task<bool> TryWithdrawAsync(
+        DisasterRecoveryContext context,
+        RoleServices role,
+        uint? timeline,
+        CancellationToken stop
+    )
+    {
+        if (timeline is null)
+            return false;
+        try
+        {
+            await SaveAsync(context, role, stop);
+            await RenewReservationAsync(context, timeline.Value, withdraw: true, stop);
+            return true;
+        }
+        catch (HoldfastException error)
+        {
+            context.Warn($"The vault does not record that timeline {timeline} is given up: {error.Message}");
+            return false;
+        }
+    }
+
+    private Task RenewReservationAsync(
+        DisasterRecoveryContext context,
+        uint timeline,
+        bool withdraw,
+        CancellationToken stop
+    ) =>
+        TimelineReservation.RenewAsync(
+            context.Vault,
+            _order.Database,
+            _order.DatabaseId,
+            timeline,
+            withdraw,
+            context.Time,
+            stop
+        );
 
     private async Task SwapAsync(DisasterRecoveryContext context, RoleServices role, CancellationToken stop)
     {

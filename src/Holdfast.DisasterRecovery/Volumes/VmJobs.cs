@@ -1,5 +1,3 @@
-using System.Security.Cryptography;
-using System.Text;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Jobs;
@@ -58,16 +56,8 @@ internal sealed class VmJobs(string clusterId, VmOrder order)
     public async Task RunAsync(DisasterRecoveryContext context, DeclaredJob job, CancellationToken stop)
     {
         var roles = await ClusterRoles.ConnectAsync(context, clusterId, stop);
-        try
-        {
-            await new JobRuns(context, roles, role: null).RunAsync(job, stop);
-        }
-        catch (HoldfastException error) when (error.Code == "recover.blocked")
-        {
-            // Its hint offers to skip the job, which only a rebuild allows.
-            var hint = $"If the job is stopped, run 'holdfast role start {job.Name}'.";
-            throw new HoldfastException(error.Kind, error.Code, error.Message, hint, error);
-        }
+        var hint = $"If the job is stopped, run 'holdfast role start {job.Name}'.";
+        await new JobRuns(context, roles, role: null).RunAsync(job, hint, stop);
     }
 
     public async Task<bool> HasCompletedAsync(DisasterRecoveryContext context, DeclaredJob job, CancellationToken stop)
@@ -104,8 +94,7 @@ internal sealed class VmJobs(string clusterId, VmOrder order)
     private DeclaredJob Declare(string purpose, string description, IWritableJob options)
     {
         var effect = string.Join('\0', [order.Source, order.Kept, order.Node, .. order.Files]);
-        var name =
-            $"recover-vm-{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(effect)), 0, 4)}-{purpose}";
+        var name = $"recover-vm-{JobRuns.Digest(effect)}-{purpose}";
         return ItemOrder.Declare(name, new(description, options), role: null, order.Node);
     }
 }

@@ -13,14 +13,19 @@ namespace Holdfast.Cli.Databases;
 /// <summary><c>holdfast database rewind</c> for a standalone database. It runs a recovery scenario.</summary>
 internal static class StandaloneRewind
 {
-    /// <returns>Null for a replicated role, and for a name that is neither a role nor in a job.</returns>
+    /// <returns>Null for a replicated role.</returns>
     public static async Task<RoleDatabase?> FindAsync(Invocation run, string name, CancellationToken stop)
     {
         var role = (await run.Agent.CallAsync(RoleApi.List, stop)).FirstOrDefault(one => one.Name == name);
         if (role?.Resources.Any(resource => resource.Type == "postgresql") == true)
             return null;
         return RoleDatabase.Find(await RoleDatabase.ListJobsAsync(run.Agent, stop), name)
-            ?? (role is null ? null : throw RoleDatabase.NotFound(name));
+            ?? throw new HoldfastException(
+                ErrorKind.NotFound,
+                "database.not-found",
+                $"{name} is no replicated database, and no job backs up a database of that name or role.",
+                "See 'holdfast database status' and 'holdfast job list'."
+            );
     }
 
     public static Task RunAsync(

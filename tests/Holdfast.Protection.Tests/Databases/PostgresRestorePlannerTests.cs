@@ -113,6 +113,20 @@ public sealed class PostgresRestorePlannerTests
     }
 
     [Fact]
+    public void A_withdrawn_timeline_is_passed_over_until_it_has_new_WAL()
+    {
+        static PostgresChain Withdrawn(ulong last) =>
+            Chain([2], [(1, 2, 12), (2, 5, last)], (2, 1, 5)) with
+            {
+                Reservations = [new(2, At(7), [new(1, 7)]), new(2, At(8), [new(2, 6)]) { IsWithdrawn = true }],
+            };
+
+        Assert.Equal(1u, Plan(Withdrawn(6), RecoveryTarget.Latest).Timeline.Timeline);
+        Assert.Equal(2u, Plan(Withdrawn(6), RecoveryTarget.Latest with { Timeline = 2 }).Timeline.Timeline);
+        Refused(TimelineSelector.Diverged, Withdrawn(7), RecoveryTarget.Latest);
+    }
+
+    [Fact]
     public void The_parents_segment_does_not_stand_in_for_the_first_one_of_a_timeline() =>
         Refused("database.wal-missing", Chain([2], [(1, 2, 7), (2, 6, 8)], (2, 1, 5)), RecoveryTarget.Latest with { Timeline = 2 });
 

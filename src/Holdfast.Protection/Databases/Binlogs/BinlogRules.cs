@@ -52,6 +52,7 @@ internal sealed class BinlogRules : ILogRules
                 || log.LastOf(to.Id) is null
                 || ChainSequence.Of(log.Logs[0]) > ChainSequence.Of(later)
                 || BinlogChain.Reaches(log.PathFrom(earlier), to with { Offset = 0 })
+                || IsBranch(log, earlier, later)
             )
                 continue;
             var end = log.PathFrom(earlier).LastOrDefault()?.Range.End ?? from;
@@ -63,6 +64,15 @@ internal sealed class BinlogRules : ILogRules
         }
 
         return [.. RecoveryWindow.Concerning(gaps, chain)];
+    }
+
+    // A recovered server begins a new log. That is no gap if the former log reaches the point that was recovered.
+    private static bool IsBranch(BinlogChain log, DatabaseSnapshot earlier, DatabaseSnapshot later)
+    {
+        var last = log.PathFrom(earlier).LastOrDefault()?.Entry ?? earlier;
+        return later.Snapshot.Facts.Forks.Any(fork =>
+            fork.At > earlier.Snapshot.Time && fork.Point <= (last.DataTime ?? last.Snapshot.Time)
+        );
     }
 
     /// <remarks>Log beyond a gap stays too, because an administrator can still read its transactions.</remarks>

@@ -12,7 +12,8 @@ internal static class FormerTimeline
 
         var path = known.History.Switches.Select(step => step.Timeline).Append(present).ToList();
         var then = chain
-            .Histories.Keys.Union(path)
+            .Histories.Keys.Where(number => !chain.IsWithdrawn(number))
+            .Union(path)
             .Where(number => number <= present && !(BeginningOf(chain, number) > time))
             .DefaultIfEmpty(path[0])
             .Max();

@@ -20,4 +20,12 @@ public sealed record PostgresChain
 
     /// <summary>Gets the timelines that two servers wrote. Only the later server's files are listed above.</summary>
     public IReadOnlyList<TimelineReuse> Reused { get; init; } = [];
+
+    /// <summary>Whether a timeline's replacement was given up, and has written nothing since.</summary>
+    public bool IsWithdrawn(uint timeline) =>
+        Reservations.LastOrDefault(each => each.Timeline == timeline) is { IsWithdrawn: true } last
+        && Segments.Keys.All(segment =>
+            segment.Timeline != timeline
+            || last.Known.Any(known => known.Timeline == timeline && known.Number >= segment.Number)
+        );
 }

@@ -18,6 +18,10 @@ public sealed record TimelineReservation(uint Timeline, DateTimeOffset Time, IRe
 {
     private const string TimelineFact = "reserved-timeline";
     private const string KnownFact = "known-wal";
+    private const string WithdrawnFact = "withdrawn";
+
+    /// <summary>Gets whether the replacement was given up, so that its source is in service again.</summary>
+    public bool IsWithdrawn { get; init; }
 
     /// <summary>Reads it; null for any other snapshot.</summary>
     public static TimelineReservation? Of(DatabaseSnapshot entry) =>
@@ -33,17 +37,22 @@ public sealed record TimelineReservation(uint Timeline, DateTimeOffset Time, IRe
                         .OfType<WalSegment>(),
                 ]
             )
+            {
+                IsWithdrawn = entry.Facts.Detail(WithdrawnFact) is not null,
+            }
             : null;
 
     /// <summary>
     /// Repeats a reservation once the source has stopped, which abandons the WAL that it wrote during the restore.
     /// </summary>
+    /// <param name="withdraw">Whether the replacement has stopped instead, and its WAL is abandoned.</param>
     /// <exception cref="HoldfastException"><c>database.not-found</c>, or an error of the vault.</exception>
     public static async Task RenewAsync(
         VaultRepository vault,
         string name,
         string? id,
         uint timeline,
+        bool withdraw,
         TimeProvider time,
         CancellationToken cancellationToken
     )
@@ -62,6 +71,8 @@ public sealed record TimelineReservation(uint Timeline, DateTimeOffset Time, IRe
         var ends = chain.SelectMany(WalRange.In).Select(range => new WalSegment(range.Timeline, range.Last));
         var folder = earlier.Facts.Detail(ArchiveHealth.DataFolderFact)!;
         var facts = FactsOf(earlier.Facts, bytes, timeline, folder, ends);
+        if (withdraw)
+            facts = facts with { Details = [.. facts.Details, new(WithdrawnFact, "true")] };
         await WriteAsync(vault, held, facts, earlier.Snapshot.Tree, all, time.GetLocalNow(), cancellationToken);
     }
 

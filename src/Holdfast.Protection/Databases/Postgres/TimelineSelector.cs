@@ -43,6 +43,8 @@ internal sealed class TimelineSelector
 
         var since = (named ?? _chain.Bases[0].Base).StopTime;
         var candidates = _branches.Where(IsCandidate).ToList();
+        if (candidates.Exists(branch => !_chain.IsWithdrawn(branch.Number)))
+            candidates.RemoveAll(branch => _chain.IsWithdrawn(branch.Number));
         var newest = candidates[^1];
         if (newest.History is not { } path)
             return newest.Number; // The planner reports the missing history.

@@ -14,7 +14,7 @@ internal sealed class WalRules : ILogRules
     {
         var facts = entry.Facts;
         if (TimelineReservation.Of(entry) is { } reserved)
-            return $"timeline {reserved.Timeline} reserved by a restore";
+            return $"timeline {reserved.Timeline} {(reserved.IsWithdrawn ? "given up" : "reserved")} by a restore";
         if (entry.IsBase)
             return $"{facts.Detail("start")} to {facts.Detail("stop")}, timeline {facts.Detail("timeline")}";
         var ranges = facts

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Holdfast.EndToEnd.Tests.Labs;
 using Xunit;
 
@@ -31,12 +32,13 @@ public sealed class PostgresRewindFailureTests(PostgresLab lab) : IClassFixture<
 
         await lab.InsertAsync(5);
         await lab.SaveLogAsync();
+        var latest = $"holdfast database restore sales --target /srv/copy {ShopLab.Vault} --dry-run --json 2>/dev/null";
+        Assert.Equal(1, JsonElement.Parse(await lab.RunAsync(latest)).GetProperty("timeline").GetInt32());
         await lab.RunAsync(
             $"holdfast role stop shop --wait; mount /dev/shared/shop /mnt; rm -r /mnt/data; umount /mnt"
         );
         await lab.RefusalAsync("holdfast role start shop --wait");
-        Assert.Contains("Choose one with --timeline", await lab.RefusalAsync(Rewind(third)));
-        await lab.RunAsync($"{Rewind(third)} --timeline 1");
+        await lab.RunAsync(Rewind(third));
         Assert.Equal("1,2,3", await lab.RowsAsync());
     }
 

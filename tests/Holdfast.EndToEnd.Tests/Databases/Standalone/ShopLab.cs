@@ -114,6 +114,7 @@ public abstract class ShopLab() : ClusterFixture(["a"], profile: "wan")
 
         await InsertAsync(6);
         await SaveLogAsync();
+        Assert.DoesNotContain("has a gap", await RunAsync($"holdfast database list {Vault}"));
         var copy = JsonElement.Parse(
             await RunAsync(
                 $"holdfast database restore sales --target /srv/copy {Vault} {restoreOptions} --json 2>/dev/null"

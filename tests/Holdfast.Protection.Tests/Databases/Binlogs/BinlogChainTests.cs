@@ -53,6 +53,22 @@ public sealed class BinlogChainTests
         Assert.All(_rules.Split(_entries, _ => ""), run => Assert.Single(run));
     }
 
+    [Theory]
+    [InlineData(1.5, 2.5, false)]
+    [InlineData(2.2, 2.5, true)]
+    [InlineData(0.2, 0.5, true)]
+    public void A_new_log_is_no_gap_if_a_recovery_to_a_stored_point_began_it(double point, double at, bool isGap)
+    {
+        AddBase("b.1/x/300");
+        AddLog("b.1/x/0/500//");
+        AddBase("b.1/y/300");
+        AddLog("b.1/y/0/400//");
+        var facts = new SnapshotFacts { Forks = [new("host:shop", TimeOf(point), TimeOf(at))] };
+        _entries[2] = _entries[2] with { Snapshot = _entries[2].Snapshot with { Facts = facts } };
+
+        Assert.Equal(isGap, _rules.FindClosedGaps(_entries).Count > 0);
+    }
+
     [Fact]
     public void Retention_keeps_the_log_that_was_saved_while_a_base_backup_ran()
     {
