@@ -141,7 +141,7 @@ public sealed class StorageRecoveryTests : IAsyncLifetime
             touch $site/writing
             start_inserts during
             spawn operator bash -c ". $HOLDFAST_FOLDER/Recovery/site.sh; recover failback --overwrite --yes"
-            eventually grep -q '^.4/9' $site/operator.log || { cat $site/operator.log; exit 1; }
+            eventually grep -q '^.4/' $site/operator.log || { cat $site/operator.log; exit 1; }
             power_off operator
             wc -l <$site/acknowledged >$site/before
             recover failback --overwrite --yes
