@@ -21,7 +21,9 @@ internal static class PlanText
         ];
 
     public static string Describe(RecoverySnapshot snapshot, DateTimeOffset now) =>
-        $"{snapshot.Item}: {(snapshot.ListedId ?? snapshot.Id)[..8]} from {Phrases.Instant(snapshot.Time)} ({Approximate(now - snapshot.Time)} old), "
+        $"{snapshot.Item}: {(snapshot.ListedId ?? snapshot.Id)[..8]} "
+        + ((snapshot.ListedId ?? snapshot.Id) == snapshot.Id ? "" : $"(first saved as {snapshot.Id[..8]}) ")
+        + $"from {Phrases.Instant(snapshot.Time)} ({Approximate(now - snapshot.Time)} old), "
         + $"{snapshot.Kind}, {SizeText.Format(snapshot.Bytes)}, host {snapshot.Host}, consistency {snapshot.Consistency ?? "unknown"}";
 
     /// <summary>The command that resumes a recovery, without its password option.</summary>

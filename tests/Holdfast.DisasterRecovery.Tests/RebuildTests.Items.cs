@@ -3,6 +3,7 @@ using Holdfast.Agent.Declarations;
 using Holdfast.Configuration;
 using Holdfast.Contracts.Policies;
 using Holdfast.DisasterRecovery.Rebuilds;
+using Holdfast.Model.Items;
 using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.DisasterRecovery.Tests;
@@ -124,6 +125,47 @@ public sealed partial class RebuildTests
         Assert.NotNull(view.Ledgers[job.Name].Value.Hold);
 
         static string NameFor(string node) => PolicyNames.Of("gold", $"machine:{node}@{node}", "office", node, null);
+    }
+
+    [Theory]
+    [InlineData(ThingKind.Cluster, "cluster:old", "cluster:new", "run: manifest", null)]
+    [InlineData(ThingKind.Image, "image:/dev/sdb@a", "image:/dev/sdc@x", "run: image\npath: /dev/sdb", "/dev/sdc")]
+    public void A_policy_and_its_job_follow_a_renamed_cluster_or_device(
+        ThingKind kind,
+        string former,
+        string next,
+        string keys,
+        string? path
+    )
+    {
+        var (from, to) = (ItemId.Parse(former)!, ItemId.Parse(next)!);
+        var backup = ReleasedBackup($"{Job}\nname: gold-job\n{keys}\npolicy: gold\nthing: {former}");
+        var policy = new Policy
+        {
+            Name = "gold",
+            Vaults = ["office"],
+            Things = [new() { Kind = kind, Name = from.Name }],
+            Schedule = new() { When = "on-demand" },
+        };
+        var json = JsonSerializer.SerializeToUtf8Bytes(new([policy]), PolicyJson.Default.PoliciesRecord);
+        var devices = new Dictionary<string, string> { ["/dev/sdb"] = "/dev/sdc" };
+
+        var mapped = new ConfigurationMapper(Mapping with { ClusterName = "new", DevicePaths = devices }).Map(
+            backup with
+            {
+                Records = backup.Records.Add("management/policies", json),
+            },
+            null
+        );
+
+        var job = Assert.Single(mapped.ToView().Roles.Values).Value.Resources[0];
+        Assert.Equal((next, path), (job.Text("thing"), job.Text("path")));
+        Assert.Equal(to.Name, ConfigurationMapper.PoliciesIn(mapped)[0].Things[0].Name);
+        var histories = JsonSerializer.Deserialize(
+            mapped.Records[$"management/{StoredItemHistories.Document}"].Span,
+            StoredItemHistories.Default.ItemHistories
+        )!;
+        Assert.Equal(new(former, from.Name), histories.StemOf("gold", new(next, to.Name)));
     }
 
     [Theory]

@@ -4,6 +4,7 @@ using System.Text.Json.Nodes;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
+using Holdfast.Contracts.Formatting;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Policies;
@@ -117,7 +118,7 @@ internal sealed class ConfigurationMapper(RebuildMapping mapping)
     private PolicyThing Map(PolicyThing item) =>
         item with
         {
-            Name = IsNamedAfterNode(item) ? mapping.Nodes.GetValueOrDefault(item.Name, item.Name) : item.Name,
+            Name = mapping.MapItemName(Phrases.Word(item.Kind), item.Name),
             Node = item.Node is null ? null : mapping.Nodes.GetValueOrDefault(item.Node, item.Node),
         };
 

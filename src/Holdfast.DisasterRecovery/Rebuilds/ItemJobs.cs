@@ -60,10 +60,12 @@ internal sealed class ItemJobs(ClusterBackup backup, RebuildMapping mapping)
         if (ofDisk is not null)
         {
             var aside = $"{item.Path}.before-{item.Snapshot!.ShortId}";
-            jobs.Add(new($"Move {item.Name} to {aside}", Shell(MoveAside, item.Path, aside), IsRemoved: true));
+            jobs.Add(
+                new($"Move any copy in {item.Name} to {aside}", Shell(MoveAside, item.Path, aside), IsRemoved: true)
+            );
             warnings.Add(
-                $"Database {point.Name} comes from its own backups. The copy in the snapshot of {item.Volume!.Id} is "
-                    + $"kept as {aside}, so the disk needs room for both. Delete that copy afterwards."
+                $"Database {point.Name} comes from its own backups. If the snapshot of {item.Volume!.Id} has a copy, "
+                    + $"that is kept as {aside}, and the disk needs room for both. Delete that copy afterwards."
             );
             if (spool is null && ofDisk.Time > item.Snapshot.Time)
                 warnings.Add(

@@ -30,6 +30,19 @@ internal sealed record RebuildMapping(
     /// <summary>Gets whether files get their owners by name.</summary>
     public bool OwnershipByName { get; init; }
 
+    /// <summary>Gets the name of the new cluster.</summary>
+    public string? ClusterName { get; init; }
+
+    /// <summary>Maps the name of a policy's item, if it is that of a node, a device or the cluster.</summary>
+    public string MapItemName(string kind, string name) =>
+        kind switch
+        {
+            "node" or "machine" => Nodes.GetValueOrDefault(name, name),
+            "image" => DevicePaths?.GetValueOrDefault(name) ?? name,
+            "cluster" when name != "*" => ClusterName ?? name,
+            _ => name,
+        };
+
     /// <summary>Maps node names, and drops those without a replacement.</summary>
     public List<string> MapNodes(IEnumerable<string> names) =>
         [.. names.Select(name => Nodes.GetValueOrDefault(name)).OfType<string>()];

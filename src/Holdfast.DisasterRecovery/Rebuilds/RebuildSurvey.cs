@@ -217,6 +217,7 @@ internal sealed class RebuildSurvey(
         )
         {
             OwnershipByName = !options.NumericOwners,
+            ClusterName = local.Name,
         };
 
         // The manifest brings the vault's sealed password and login. A temporary file must not replace them.

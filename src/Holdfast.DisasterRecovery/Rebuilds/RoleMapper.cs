@@ -80,9 +80,8 @@ internal sealed class RoleMapper(RebuildMapping mapping)
             ? new DiskDeclaration(device).ApplyTo(disk)
             : disk;
 
-    // A policy names its job after the device, and would undo the change. Such a job stays paused.
     private ResourceSpec MapImage(ResourceSpec job) =>
-        job.Text("policy") is null && mapping.DevicePaths?.GetValueOrDefault(job.Text("path") ?? "") is { } device
+        mapping.DevicePaths?.GetValueOrDefault(job.Text("path") ?? "") is { } device
             ? job with
             {
                 Properties = job.Properties.SetItem("path", PropertyValue.Of(device)),

@@ -41,6 +41,9 @@ internal sealed class PolicyCopyRun(CopyJob job, WorkerAssignment assignment, Wo
 
     private async Task<(WorkerMessage.Result, bool HasCopied)> CopyAsync(WorkerVault source, WorkerVault target)
     {
+        if (job.Source.Location.TrimEnd('/') == job.Vault.Location.TrimEnd('/'))
+            _report.Warn("This vault is also the policy's first vault, so it is no second copy. Add another copy.");
+
         var token = source.Working;
         var (offered, incomplete) = await SnapshotCopy.ListAsync(source.Repository, _report.Warn, token);
         var (present, _) = await SnapshotCopy.ListAsync(target.Repository, _report.Warn, token);

@@ -18,10 +18,14 @@ function Lines({ of, ordered }: { of: string[]; ordered?: boolean }) {
 export function PlanView({ plan, node, labelOf }: { plan: RecoveryPlan; node: string; labelOf: LabelOf }) {
   const labeled = (lines: string[]) => lines.map((line) => withLabels(line, labelOf));
   const now = useNow();
-  const snapshots = plan.snapshots.map(
-    (one) =>
-      `${one.item}: ${(one.listedId ?? one.id).slice(0, 8)} from ${moment(one.time)} (${relative(one.time, now)}), ${one.kind}, ${bytes(one.bytes)}, consistency ${one.consistency ?? 'unknown'}`,
-  );
+  const snapshots = plan.snapshots.map((one) => {
+    const listed = one.listedId ?? one.id;
+    const first = listed === one.id ? '' : ` (first saved as ${one.id.slice(0, 8)})`;
+    return (
+      `${one.item}: ${listed.slice(0, 8)}${first} from ${moment(one.time)} (${relative(one.time, now)}), ` +
+      `${one.kind}, ${bytes(one.bytes)}, consistency ${one.consistency ?? 'unknown'}`
+    );
+  });
   const steps = plan.steps.map(({ description, done }) => (done ? `${description} (done)` : description));
   const isBlocked = plan.blockers.length > 0;
   return (
