@@ -112,7 +112,9 @@ internal static class DatabaseChanges
         if (before is null || PostgresSettings.Find(before) is not { } old)
             yield break;
 
-        if (PostgresParameters.NeedingRestart(old.Parameters, next.Parameters) is { Count: > 0 } parameters)
+        var reset = PostgresParameters.LoweredLimits(old.Parameters, next.Parameters).Except(next.Parameters.Keys);
+        var parameters = PostgresParameters.NeedingRestart(old.Parameters, next.Parameters).Except(reset).ToList();
+        if (parameters.Count > 0)
         {
             yield return $"{name}: changing {string.Join(", ", parameters)} needs a rolling restart. "
                 + "The members restart one at a time, which disconnects their clients.";
@@ -123,7 +125,7 @@ internal static class DatabaseChanges
         {
             yield return next.Parameters.ContainsKey(parameter)
                 ? $"{name}: to lower {parameter}, the primary restarts in place before the standbys."
-                : $"{name}: {parameter} keeps its present value. To lower it, set the value.";
+                : $"{name}: {parameter} keeps its present value. To change it, set the value.";
         }
 
         if (old.Bin != next.Bin)

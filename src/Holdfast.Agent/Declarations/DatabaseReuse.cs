@@ -1,6 +1,4 @@
-using System.Collections.Immutable;
 using Holdfast.Agent.Resources.Postgres;
-using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Replication;
 using Holdfast.Cluster.Roles;
@@ -8,37 +6,39 @@ using Holdfast.Configuration;
 
 namespace Holdfast.Agent.Declarations;
 
-/// <summary>Keeps a role that is created again from promoting an outdated copy of its deleted predecessor.</summary>
+/// <summary>Tells the administrator what a new role does with the data of its deleted predecessor.</summary>
 internal static class DatabaseReuse
 {
-    /// <summary>What to keep when a role is deleted; null unless it is a database that had a primary.</summary>
-    public static DeletedDatabase? Remember(ClusterView view, RoleName name) =>
-        view.Roles.GetValueOrDefault(name).Value is { } role
-        && PostgresSettings.Find(role) is { } settings
-        && view.ReplicationOf(name)?.Primary.Node is { } primary
-            ? new(
-                primary,
-                role.PossibleOwners.Union([primary]).ToImmutableSortedDictionary(node => node.Value, settings.DataOn)
-            )
-            : null;
-
-    /// <summary>Returns a warning if a new role reuses the directories, and null if it does not.</summary>
-    /// <exception cref="HoldfastException">It reuses some, but not the last primary's.</exception>
-    public static string? Check(DeletedDatabase deleted, RoleSpec role)
+    /// <summary>Returns a warning if a deleted role of that name had data and no backup is restored.</summary>
+    /// <exception cref="HoldfastException">It reuses outdated copies, which an older build would promote.</exception>
+    public static string? Check(ClusterView view, RoleSpec role)
     {
-        var settings = PostgresSettings.Find(role)!;
-        var reused = role
-            .PossibleOwners.Where(node => deleted.Directories.GetValueOrDefault(node.Value) == settings.DataOn(node))
-            .ToList();
-        if (reused.Count == 0 || settings.Replication.IsRestored)
+        if (view.DeletedDatabaseOf(role.Name) is not { } deleted || role.Replication!.IsRestored)
             return null;
-        if (reused.Contains(deleted.Primary))
-            return $"Database {role.Name} reuses any data that the deleted role of that name left on {string.Join(", ", reused)}.";
+
+        var reused = role.PossibleOwners.Select(role.DirectoryOn).Intersect(deleted.AllDirectories()).ToList();
+        var (name, nodes) = ($"Database {role.Name}", string.Join(", ", reused.Select(member => member.Node)));
+        if (deleted.IsContinuedBy(role))
+            return $"{name} reuses any data that the deleted role of that name left on {nodes}.";
+
+        var latest = $"The deleted role of that name left its latest commits in {deleted.DescribeLatest()}.";
+        if (reused.Count == 0)
+        {
+            return role.Replication.Adopt is null
+                ? $"{name} starts empty, unless its directories hold older copies. {latest}"
+                : $"{name} starts with the adopted data. {latest}";
+        }
+
+        if (RetirementRules.AreSupported(view))
+        {
+            return $"{name} reuses the copies on {nodes}, which may be outdated. {latest} "
+                + "Unless one of these copies is known to have them, the role waits for a forced promotion.";
+        }
 
         SpecProblem problem = new(
-            $"roles.{role.Name}.resources.{settings.Replication.Resource}.{PostgresKeys.Data}",
+            $"roles.{role.Name}.resources.{role.Replication.Resource}.{PostgresKeys.Data}",
             $"would reuse standbys of the deleted role {role.Name}, whose latest commits are in "
-                + $"{deleted.Directories[deleted.Primary.Value]} on node {deleted.Primary}. "
+                + $"{deleted.DescribeLatest()}. "
                 + "Include that node and directory, or choose another directory for a new database."
         );
         throw DeclarationErrors.Of([problem]);

@@ -153,17 +153,15 @@ internal sealed class ClusterOperations(NodeName self, ClusterRegistry registry,
         return $"Role {role} will be stopped and deleted.{kept}";
     }
 
-    /// <summary>Where an earlier database of this name left its data; null if there was none.</summary>
-    public Task<Versioned<DeletedDatabase>?> FindDeletedDatabaseAsync(RoleName role, CancellationToken cancellationToken) =>
-        registry.FindAsync(RegistryKeys.DeletedDatabases + role, RegistryJson.Default.DeletedDatabase, cancellationToken);
-
+    /// <summary>The planner records this when it removes the role, unless it is of an older build.</summary>
     private async Task RememberDataAsync(RoleName role, CancellationToken cancellationToken)
     {
         for (var attempt = 0; attempt < Attempts; attempt++)
         {
-            if (Declarations.DatabaseReuse.Remember(Situation().View, role) is not { } deleted) return;
-            var revision = (await FindDeletedDatabaseAsync(role, cancellationToken))?.Revision ?? 0;
-            if (await TryAsync(await registry.PutAsync(RegistryKeys.DeletedDatabases + role, deleted, RegistryJson.Default.DeletedDatabase, revision, cancellationToken), cancellationToken)) return;
+            var view = Situation().View;
+            if (RetirementRules.AreSupported(view) || ReplicationWrites.Retire(view, role) is not [var write]) return;
+            var outcome = await registry.Store.CommitAsync(new([], [write]), cancellationToken);
+            if (await TryAsync(outcome, cancellationToken)) return;
         }
 
         throw Contended($"database {role}");

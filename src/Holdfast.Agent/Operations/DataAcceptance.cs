@@ -46,11 +46,10 @@ internal static class DataAcceptance
             );
         }
 
-        var isDatabase = record.Kind == DataKind.Database;
-        var next = isDatabase ? null : record.Accept([.. problem.Found], keep);
+        var next = record.Accept([.. problem.Found], keep);
         var (conditions, writes) = DataWrites.Replace(view, record.Role, resource, next);
         conditions = conditions.Add(new(RegistryKeys.Placement(record.Role), placement.Revision));
-        if (isDatabase)
+        if (record.Kind == DataKind.Database)
         {
             // Without this record the members are compared, and create a database only if all are still empty.
             var key = RegistryKeys.Replication(role);

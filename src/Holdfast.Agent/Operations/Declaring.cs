@@ -84,7 +84,7 @@ internal sealed class Declaring(NodeName self, ClusterOperations operations, ILe
         var notes = await new PostgresVersions(self, nodes, view).RequireSameAsync(changed.Select(role => (role.Before, role.After)), cancellationToken);
         foreach (var role in changed.Where(role => role is { Before: null, After.Replication: not null }).Select(role => role.After))
         {
-            if (await operations.FindDeletedDatabaseAsync(role.Name, cancellationToken) is { } deleted && DatabaseReuse.Check(deleted.Value, role) is { } reuse) notes.Add(reuse);
+            if (DatabaseReuse.Check(view, role) is { } reuse) notes.Add(reuse);
         }
 
         if (!dryRun && changed.Count + changedCalendars.Count > 0) await operations.DeclareAsync(writes, cancellationToken, changedCalendars);

@@ -68,7 +68,7 @@ internal sealed class DatabaseStatus(
             Parameters = _settings.Parameters,
             PgHba = _settings.PgHba,
             Members = members,
-            Promotions = [.. (_record?.Promotions ?? []).Select(Describe)],
+            Promotions = [.. (_record?.Promotions ?? []).Take(ReplicationRecord.PromotionsKept).Select(Describe)],
         };
     }
 

@@ -109,6 +109,10 @@ public sealed record ClusterView
     public ImmutableSortedDictionary<RoleName, Versioned<RewindRecord>> Rewinds { get; init; } =
         ImmutableSortedDictionary<RoleName, Versioned<RewindRecord>>.Empty;
 
+    /// <summary>Gets what the last deleted replicated role of each name left behind.</summary>
+    public ImmutableSortedDictionary<RoleName, Versioned<DeletedDatabase>> DeletedDatabases { get; init; } =
+        ImmutableSortedDictionary<RoleName, Versioned<DeletedDatabase>>.Empty;
+
     /// <summary>Gets what each member of a replicated role last reported, by <c>role@node</c>.</summary>
     public ImmutableSortedDictionary<RoleName, Versioned<MemberReport>> Members { get; init; } = ImmutableSortedDictionary<RoleName, Versioned<MemberReport>>.Empty;
 

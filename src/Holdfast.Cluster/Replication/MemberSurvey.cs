@@ -31,6 +31,8 @@ internal static class MemberSurvey
         var record = view.ReplicationOf(role);
         if (record?.WasPromotedByHand(copy.Copy) == true)
             return Refuse("was promoted by hand");
+        if (record?.HasClaim() == false)
+            return Refuse("was not chosen for the forced promotion");
         if (record is null && view.ExpectedDatabase(role) is { } expected && !expected.Matches([copy.SystemId]))
             return Refuse($"has another database (system identifier {copy.SystemId}, expected {expected.Ids[0]})");
 
@@ -51,6 +53,8 @@ internal static class MemberSurvey
             return Refuse($"ends at {copy.Position}, behind {newer.Copy.Node} at {newer.Position}");
         if (record is null && !IsExpected(view, role, copy, copies))
             return Refuse("has a database from an earlier role, not the one to adopt or restore");
+        if (record is null && RetirementRules.WhyOutdated(view, view.Roles[role].Value, copy, copies) is { } doubt)
+            return Refuse(doubt);
         return Allow(record is null && copies.Count == 0 ? PromotionKind.Initial : PromotionKind.Recovery);
     }
 

@@ -89,19 +89,20 @@ public static class PromotionRules
         if (kind == PromotionKind.Forced && record is not null && IsStale(view, role, record))
             timeline += ForgottenTimelines;
 
+        // The members of earlier roles may return, and must not find their timeline's number in use or unknown.
+        var former = record?.HasClaim() == true ? record.Primary : null;
+        if (
+            former is null
+            && view.DeletedDatabaseOf(role)?.Retirement is { } retired
+            && (kind == PromotionKind.Forced || retired.SystemId == copy.SystemId)
+        )
+            timeline = Math.Max(timeline, retired.LastTimeline + 1);
+
         var kept = kind is PromotionKind.Restart or PromotionKind.Switchover or PromotionKind.Failover ? record : null;
         var lost = kind is PromotionKind.AsynchronousFailover or PromotionKind.Forced
             ? Loss(view, role, copy).Bytes
             : 0;
-        var promotion = new Promotion(
-            kind,
-            record?.Primary.Node,
-            copy.Copy.Node,
-            now,
-            copy.Position,
-            timeline,
-            lost ?? 0
-        );
+        var promotion = new Promotion(kind, former?.Node, copy.Copy.Node, now, copy.Position, timeline, lost ?? 0);
         return new()
         {
             SystemId = copy.SystemId,
@@ -112,7 +113,7 @@ public static class PromotionRules
             FloorLsn = kept?.FloorLsn ?? copy.Position.Lsn,
             Discarded = record?.Discarded.Remove(copy.Copy) ?? [],
             Unclaimed = record?.Unclaimed.RemoveAll(one => one.Copy == copy.Copy) ?? [],
-            Promotions = [promotion, .. (record?.Promotions ?? []).Take(ReplicationRecord.PromotionsKept - 1)],
+            Promotions = DivergenceRules.Trim([promotion, .. record?.Promotions ?? []]),
             Upgrade = MajorUpgradeRules.Interrupt(record?.Upgrade),
             Replaced = record?.Replaced,
             NeedsBackup = record?.NeedsBackup ?? false,
@@ -122,7 +123,9 @@ public static class PromotionRules
     /// <summary>What a forced promotion of a copy would lose, as far as the reports tell.</summary>
     public static PromotionLoss Loss(ClusterView view, RoleName role, CopyState copy)
     {
-        if (view.ReplicationOf(role) is not { } record || IsStale(view, role, record))
+        if (view.ReplicationOf(role) is not { } record || !record.HasClaim())
+            return new(null, $"any commits that other members or former members have after {copy.Position}");
+        if (IsStale(view, role, record))
             return new(null, $"any commits that other members have after {copy.Position}");
         if (copy.SystemId != record.SystemId)
             return new(null, "the whole database, because this copy belongs to another one");
@@ -240,6 +243,7 @@ public static class PromotionRules
             .Where(member => member.Report.Position?.Timeline == record.Timeline)
             .Select(member => member.Report.ReplayLsn ?? 0)
             .Append(record.FloorLsn)
+            .Append(record.CleanStop?.Position.Lsn ?? 0)
             .Max();
 
     private static bool IsAhead(ReplicationRecord record, DataCopy? copy, string? systemId, WalPosition? position) =>

@@ -46,7 +46,7 @@ public sealed record ReplicationRecord
     /// <summary>Gets the timelines that discarded copies began without a claim. Claims skip their numbers.</summary>
     public ImmutableArray<UnclaimedTimeline> Unclaimed { get; init; } = [];
 
-    /// <summary>Gets the last changes of primary, newest first.</summary>
+    /// <summary>Gets the last changes of primary, and some failovers before them, newest first.</summary>
     public ImmutableArray<Promotion> Promotions { get; init; } = [];
 
     [SinceFormat(ReplicationSpec.OperationsFormat)]
@@ -60,6 +60,9 @@ public sealed record ReplicationRecord
     public bool NeedsBackup { get; init; }
 
     internal IEnumerable<DataCopy> LosslessCopies => Synchronous.Prepend(Primary).Union(CleanStop?.Holders ?? []);
+
+    /// <summary>Whether the role has had a primary. Otherwise the record only carries a forced choice.</summary>
+    public bool HasClaim() => Epoch != Epoch.None;
 
     /// <summary>Returns the record in which a copy is to be cloned again.</summary>
     /// <param name="unclaimedTimeline">The timeline that it began without a claim, if it did.</param>

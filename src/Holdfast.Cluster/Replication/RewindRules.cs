@@ -25,7 +25,7 @@ public static class RewindRules
     }
 
     /// <summary>
-    /// The record in which the restored copy is the stopped primary, and all others are to be cloned.
+    /// The record in which the restored copy is the stopped primary, and its standbys are to be cloned.
     /// </summary>
     public static ReplicationRecord Complete(ClusterView view, RoleName role, CopyState restored, Epoch epoch) =>
         new()
@@ -40,10 +40,14 @@ public static class RewindRules
             [
                 .. from member in view.ReportsOf(role)
                 where member.Node != restored.Copy.Node && member.Report.SystemId == restored.SystemId
-                where member.Report.CopyId is not null
+                where member.Report.CopyId is not null && !MayBeHeld(view.ReplicationOf(role)!, member.Report)
                 select new DataCopy(member.Node, member.Report.CopyId!),
             ],
             Unclaimed = view.ReplicationOf(role)!.Unclaimed,
             NeedsBackup = true,
         };
+
+    // Such a copy may have commits that this role never had, so it is compared first (replication rule 18).
+    private static bool MayBeHeld(ReplicationRecord record, MemberReport report) =>
+        report is { Problem: not null, Position: { } position } && position.Timeline != record.Timeline;
 }

@@ -89,6 +89,7 @@ public sealed class ClusterRegistry(IClusterStore store)
                 .. judged.Rewinds.ContainsKey(remove.Role)
                     ? [new(RegistryKeys.Rewinds + remove.Role, null)]
                     : Array.Empty<StoreWrite>(),
+                .. ReplicationWrites.Retire(judged, remove.Role),
                 .. judged.StoredDataOf(remove.Role).Select(data => DataWrites.Forget(data.Role, data.Resource)),
                 .. remove.Members.Select(node => new StoreWrite(RegistryKeys.Member(remove.Role, node), null))]),
         _ => throw new InvalidOperationException($"Unknown step {step.GetType().Name}."),

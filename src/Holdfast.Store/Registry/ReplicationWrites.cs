@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Replication;
@@ -31,6 +32,15 @@ public static class ReplicationWrites
         }
 
         return new([.. conditions], [.. writes]);
+    }
+
+    /// <summary>The writes that record what a role leaves behind; none unless it is a database with data.</summary>
+    public static ImmutableArray<StoreWrite> Retire(ClusterView view, RoleName role)
+    {
+        if (RetirementRules.Remember(view, role) is not { } deleted)
+            return [];
+        var value = RegistryJson.Encode(deleted, RegistryJson.Default.DeletedDatabase);
+        return [new(RegistryKeys.DeletedDatabases + role, value)];
     }
 
     /// <summary>

@@ -149,6 +149,12 @@ public static class ViewBuilder
                 Rewinds = Set(
                     view.Rewinds, known.Rewinds, new(name), value, RegistryJson.Default.RewindRecord, revision),
             },
+            RegistryKeys.DeletedDatabases => view with
+            {
+                DeletedDatabases = Set(
+                    view.DeletedDatabases, known.DeletedDatabases, new(name), value,
+                    RegistryJson.Default.DeletedDatabase, revision),
+            },
             RegistryKeys.Members => view with { Members = Set(view.Members, known.Members, new RoleName(name), value, RegistryJson.Default.MemberReport, revision) },
             _ when key is RegistryKeys.RecoveryKey or RegistryKeys.ConsoleCertificate => view with { NodeFiles = view.NodeFiles.SetItem(key, revision) },
             _ when RegistryKeys.IsAlertSetting(key) => view with { AlertSettings = view.AlertSettings.SetItem(key, [.. value.Span]) },
@@ -198,6 +204,7 @@ public static class ViewBuilder
             RegistryKeys.Ledgers => view with { Ledgers = view.Ledgers.Remove(new RoleName(name)) },
             RegistryKeys.Replications => view with { Replications = view.Replications.Remove(new RoleName(name)) },
             RegistryKeys.Rewinds => view with { Rewinds = view.Rewinds.Remove(new RoleName(name)) },
+            RegistryKeys.DeletedDatabases => view with { DeletedDatabases = view.DeletedDatabases.Remove(new(name)) },
             RegistryKeys.Members => view with { Members = view.Members.Remove(new RoleName(name)) },
             RegistryKeys.Calendars => view with { Calendars = view.Calendars.Remove(name) },
             RegistryKeys.Schedulers => view with { StoppedSchedulers = view.StoppedSchedulers.Remove(new NodeName(name)) },

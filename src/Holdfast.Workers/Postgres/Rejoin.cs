@@ -7,7 +7,7 @@ using Holdfast.Protection.Databases.Postgres;
 
 namespace Holdfast.Workers.Postgres;
 
-/// <summary>Compares a member's copy with the primary, and rewinds it (replication rules 9 to 11 and 13).</summary>
+/// <summary>Compares a member's copy with the primary, and rewinds it (replication rules 9 to 11, 13 and 18).</summary>
 internal sealed partial class Rejoin(MemberRequest request, MemberStorage directory, TimeProvider time)
 {
     private MemberSource Source => request.Source!;
@@ -140,21 +140,50 @@ internal sealed partial class Rejoin(MemberRequest request, MemberStorage direct
             );
     }
 
-    /// <summary>Where the copy has diverged. Throws if replacing it would destroy commits whose WAL is gone.</summary>
+    /// <summary>Where the copy has diverged. Throws if only an administrator may give up its commits.</summary>
     private WalPosition? FindFork(LocalWal wal, SourcePrimary primary)
     {
         if (wal.ForkFrom(primary.History) is not { } fork)
             return null;
-        if (IsDiscarded || DivergedWalStore.CountRecycled(directory, wal, fork) == 0)
+        if (IsDiscarded)
+            return fork;
+
+        var changes = $"'{directory.Data}' on {request.Node} has changes after {fork} that the primary lacks.";
+        var remedy =
+            $"Dump what you need through its local socket as '{Environment.UserName}', then run: "
+            + $"holdfast database reinit {request.Role} --node {request.Node}";
+        if (!IsExplained(wal, fork, primary.History))
+        {
+            throw new HoldfastException(
+                ErrorKind.Conflict,
+                "database.diverged-unexplained",
+                $"{changes} No failover or rewind of this role explains them, so it was left unchanged.",
+                remedy
+            );
+        }
+
+        if (DivergedWalStore.CountRecycled(directory, wal, fork) == 0)
             return fork;
         throw new HoldfastException(
             ErrorKind.Conflict,
             "database.diverged-unsaved",
-            $"'{directory.Data}' on {request.Node} has changes after {fork} that the primary lacks. "
-                + "Part of their WAL was recycled, so this may be their only copy, and it was left unchanged.",
-            $"Dump what you need through its local socket as '{Environment.UserName}', then run: "
-                + $"holdfast database reinit {request.Role} --node {request.Node}"
+            $"{changes} Part of their WAL was recycled, so this may be their only copy, and it was left unchanged.",
+            remedy
         );
+    }
+
+    /// <summary>Whether the primary left the copy's history by a failover or rewind (replication rule 18).</summary>
+    private bool IsExplained(LocalWal wal, WalPosition fork, TimelineHistory history)
+    {
+        var later = history
+            .Switches.Select(step => step.Timeline)
+            .Append(history.Timeline)
+            .Where(timeline => timeline > fork.Timeline)
+            .ToList();
+
+        // A role uses no number twice, so a timeline that has the number of one of the primary's began outside it.
+        return Source.ExplainedTimelines is not { } explained
+            || (later is [var next, ..] && explained.Contains((int)next) && !later.Contains(wal.History.Timeline));
     }
 
     private Lineage Compare(LocalWal wal, SourcePrimary primary)

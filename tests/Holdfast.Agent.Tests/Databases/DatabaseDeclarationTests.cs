@@ -273,13 +273,38 @@ public sealed class DatabaseDeclarationTests
     public void The_data_of_a_deleted_database_is_reused_only_with_that_of_its_last_primary()
     {
         const string Adopted = "adopt: a, adopt-data: /srv/old";
-        var view = DatabaseScene.Running().Role("db", _ => Role(Adopted)).View;
-        var deleted = DatabaseReuse.Remember(view, new("db"))!;
+        var view = DatabaseScene.Running().AfterDeleting(DatabaseScene.Running().Role("db", _ => Role(Adopted))).View;
 
-        Assert.Contains("reuses", DatabaseReuse.Check(deleted, Role(Adopted)), StringComparison.Ordinal);
-        Assert.Throws<HoldfastException>(() => DatabaseReuse.Check(deleted, Role(members: "b, c, d")));
-        Assert.Throws<HoldfastException>(() => DatabaseReuse.Check(deleted, Role()));
-        Assert.Null(DatabaseReuse.Check(deleted, Role("data: /srv/new", "b, c, d")));
+        Assert.Contains("reuses", DatabaseReuse.Check(view, Role(Adopted)), StringComparison.Ordinal);
+        Assert.Throws<HoldfastException>(() => DatabaseReuse.Check(view, Role(members: "b, c, d")));
+        Assert.Throws<HoldfastException>(() => DatabaseReuse.Check(view, Role()));
+    }
+
+    [Theory]
+    [InlineData("", "c, d, e", "reuses the copies on c, which may be outdated")]
+    [InlineData("", "d, e, f", "starts empty")]
+    [InlineData("data: /srv/new", "a, b, c", "starts empty")]
+    public void A_new_role_that_lacks_the_last_primary_says_where_the_data_is(string keys, string members, string text)
+    {
+        var deleted = DatabaseScene
+            .Running()
+            .Role("db", _ => Role("on-standby-loss: continue", "a, b"))
+            .InFormat(DeletedDatabase.RetirementFormat);
+
+        var warning = DatabaseReuse.Check(deleted.AfterDeleting(deleted).View, Role(keys, members));
+
+        Assert.Contains(text, warning, StringComparison.Ordinal);
+        Assert.Contains("/var/lib/postgresql/holdfast/db on node a", warning, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_limit_that_is_reset_announces_no_restart()
+    {
+        var limited = Role("parameters: { max_connections: 50 }");
+
+        var warning = Assert.Single(DatabaseChanges.Warnings(limited, Role(), DatabaseScene.Running().View));
+
+        Assert.Contains("keeps its present value", warning, StringComparison.Ordinal);
     }
 
     [Fact]

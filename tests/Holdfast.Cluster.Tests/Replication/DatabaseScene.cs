@@ -105,6 +105,19 @@ internal static class DatabaseScene
             .Record(record => record with { CleanStop = new(new(2, End + 100), [.. holders.Select(Copy)]) })
             .Released("db");
 
+    public static Scene InFormat(this Scene scene, int format) =>
+        scene with
+        {
+            View = scene.View with { Settings = scene.View.Settings! with { Format = format } },
+        };
+
+    /// <summary>The role of another scene was deleted before this one was declared.</summary>
+    public static Scene AfterDeleting(this Scene scene, Scene deleted)
+    {
+        var records = scene.View.DeletedDatabases.SetItem(Db, new(RetirementRules.Remember(deleted.View, Db)!, 1));
+        return scene with { View = scene.View with { DeletedDatabases = records } };
+    }
+
     public static string? NextOwner(this Scene scene) => scene.Decided("db").Owner?.Value;
 
     public static string[] Changed(this Scene scene) =>

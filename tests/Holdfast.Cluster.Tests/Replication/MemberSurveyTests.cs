@@ -26,13 +26,17 @@ public sealed class MemberSurveyTests
 
         Assert.Equal("no-safe-copy", scene.WaitingOf("db").Rule);
         var back = scene.Lease("c", lease => lease with { State = Cluster.Leases.LeaseState.Live, Incarnation = 2 });
-        Assert.Equal("c", back.Observed("c").Planned().Standby("c").NextOwner());
+        Assert.Equal("c", back.Observed("c").Planned().Standby("c", timeline: 1).NextOwner());
     }
 
     [Fact]
     public void A_role_declared_over_old_directories_takes_the_latest_timeline_and_creates_nothing()
     {
-        var scene = Declared(Blocking).Empty("a").Standby("b", timeline: 2).Standby("c", lag: 500, timeline: 3);
+        var scene = Declared(Blocking)
+            .AfterDeleting(Running().Record(record => record with { Primary = Copy("c") }))
+            .Empty("a")
+            .Standby("b", timeline: 2)
+            .Standby("c", lag: 500, timeline: 3);
 
         Assert.Equal("c", scene.NextOwner());
         Assert.Contains("existing copy", PromotionRules.WhyNotCreate(scene.View, Db, N("a")));

@@ -53,9 +53,5 @@ public sealed class ResumeRulesTests
     private static WalPosition? Expected(Scene scene, DataCopy copy) =>
         ResumeRules.ExpectedShutdown(scene.View, Db, copy);
 
-    private static Scene Stopped(int format)
-    {
-        var scene = Running().StoppedCleanly("b");
-        return scene with { View = scene.View with { Settings = scene.View.Settings! with { Format = format } } };
-    }
+    private static Scene Stopped(int format) => Running().StoppedCleanly("b").InFormat(format);
 }

@@ -36,7 +36,21 @@ public sealed class RewindRulesTests
         Assert.Equal(PromotionKind.Restart, PromotionRules.Judge(view, Db, restored, ChangeKind.NodeLost).Kind);
     }
 
-    private static Scene Rewinding(RewindPhase phase)
+    [Fact]
+    public void A_rewind_explains_its_own_timeline_and_discards_no_copy_that_is_held()
+    {
+        var scene = Running().Standby("c", timeline: 1).Report("c", report => report with { Problem = "It diverged." });
+        var restored = new CopyState(new(N("a"), "restored"), "system", new(4, 100));
+
+        Assert.Equal([Copy("b")], RewindRules.Complete(scene.View, Db, restored, default).Discarded.AsEnumerable());
+        Assert.Equal(
+            [3, 4],
+            DivergenceRules.ExplainedTimelines(Rewinding(RewindPhase.Done, restored).View, Db).ToList()
+        );
+        Assert.Empty(DivergenceRules.ExplainedTimelines(Rewinding(RewindPhase.Failed, restored).View, Db));
+    }
+
+    private static Scene Rewinding(RewindPhase phase, CopyState? restored = null)
     {
         var scene = Running();
         var rewind = new RewindRecord
@@ -47,6 +61,7 @@ public sealed class RewindRulesTests
             Job = R("wal"),
             Source = ImmutableSortedDictionary<string, string>.Empty,
             Phase = phase,
+            Restored = restored,
         };
         return scene with { View = scene.View with { Rewinds = scene.View.Rewinds.Add(Db, new(rewind, 1)) } };
     }

@@ -1,3 +1,5 @@
+using Holdfast.Cluster.Replication;
+
 namespace Holdfast.Agent.Resources.Postgres;
 
 /// <summary>The name of the <c>postgresql</c> resource type and of its properties.</summary>
@@ -6,7 +8,7 @@ public static class PostgresKeys
     public const string Type = "postgresql";
 
     public const string Port = "port";
-    public const string Data = "data";
+    public const string Data = MemberDirectories.DataKey;
     public const string User = "user";
     public const string Bin = "bin";
     public const string Replication = "replication";
@@ -21,7 +23,7 @@ public static class PostgresKeys
     public const string ApplyDelay = "apply-delay";
     public const string HealthPort = "health-port";
     public const string Adopt = "adopt";
-    public const string AdoptData = "adopt-data";
+    public const string AdoptData = MemberDirectories.AdoptedDataKey;
     public const string AdoptConfig = "adopt-config";
     public const string Restore = "restore";
     public const string CloneFrom = "clone-from";

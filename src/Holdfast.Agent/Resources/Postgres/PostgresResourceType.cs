@@ -1,3 +1,4 @@
+using Holdfast.Cluster.Replication;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
 using static Holdfast.Agent.Resources.Postgres.PostgresKeys;
@@ -18,7 +19,8 @@ internal sealed class PostgresResourceType : IResourceType
         Rule(Port, "The TCP port on every member. The default is 5432. It cannot change later."),
         Rule(
             Data,
-            $"The data directory on every member. The default is {PostgresSettings.DefaultDataRoot}/ROLE. It cannot change later."
+            $"The data directory on every member. The default is {MemberDirectories.DefaultRoot}/ROLE. "
+                + "It cannot change later."
         ),
         Rule(User, "The account that runs the server. The default is postgres. It cannot change later."),
         Rule(

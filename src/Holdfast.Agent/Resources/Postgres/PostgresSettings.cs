@@ -16,7 +16,6 @@ internal sealed record PostgresAdoption(NodeName Node, string Data, string? Conf
 internal sealed record PostgresSettings
 {
     public const int DefaultPort = 5432;
-    public const string DefaultDataRoot = "/var/lib/postgresql/holdfast";
     public const string DefaultPgHba = "hostssl all all all scram-sha-256";
     public const long DefaultMaxSlotWalBytes = 4L << 30;
 
@@ -82,13 +81,12 @@ internal sealed record PostgresSettings
 
     public static PostgresSettings Of(RoleSpec role, ResourceSpec resource)
     {
-        var data = DirectoryOf(resource, PostgresKeys.Data) ?? $"{DefaultDataRoot}/{role.Name.Role}";
         var replication = ReplicationOf(resource);
         return new()
         {
             Role = role.Name.Role,
             Port = resource.Port() ?? DefaultPort,
-            Data = data,
+            Data = MemberDirectories.Declared(role.Name, resource),
             User = resource.Text(PostgresKeys.User) ?? DefaultUser,
             Bin = DirectoryOf(resource, PostgresKeys.Bin),
             Replication = replication,
@@ -100,7 +98,7 @@ internal sealed record PostgresSettings
             Adopt = replication.Adopt is { } node
                 ? new(
                     node,
-                    DirectoryOf(resource, PostgresKeys.AdoptData) ?? data,
+                    MemberDirectories.Adopted(role.Name, resource),
                     DirectoryOf(resource, PostgresKeys.AdoptConfig)
                 )
                 : null,

@@ -137,6 +137,11 @@ public sealed record MemberSource(
 
     /// <summary>Gets the source's major version, if it is known.</summary>
     public int? Major { get; init; }
+
+    /// <summary>
+    /// Gets the timelines that a failover or rewind of the role began; null from an agent of an earlier release.
+    /// </summary>
+    public int[]? ExplainedTimelines { get; init; }
 }
 
 public sealed record MemberAnswer

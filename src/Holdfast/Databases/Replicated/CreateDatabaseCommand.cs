@@ -131,7 +131,7 @@ internal sealed class CreateDatabaseCommand
             );
         }
 
-        run.Report.Result(change, _ => WriteReady(database, run.Report));
+        run.Report.Result(change, _ => WriteReady(request, database, run.Report));
     }
 
     private async Task<DatabaseCreateRequest> ReadAsync(Invocation run, CancellationToken cancellationToken)
@@ -155,12 +155,19 @@ internal sealed class CreateDatabaseCommand
         );
     }
 
-    private static void WriteReady(ReplicatedDatabase database, Report report)
+    private static void WriteReady(DatabaseCreateRequest request, ReplicatedDatabase database, Report report)
     {
         var standbys = database.Members.Select(member => member.Node).Where(node => node != database.Primary);
         report.Line(
             $"Database {database.Name} is ready: primary {database.Primary}, standby {string.Join(", ", standbys)}."
         );
+
+        // initdb leaves timeline 1. A copy that has ever served is on a later one.
+        if (request is { Adopt: null, Restore: not { Count: > 0 } } && database.Promotions is [.., var first])
+            report.Line(
+                first.Timeline == 2 ? "It is new and empty." : "It has the data that its members already held."
+            );
+
         report.Line();
         report.Line("To connect as its administrator:");
         report.Line($"  holdfast database credentials {database.Name} --ca > {database.Name}-ca.crt");

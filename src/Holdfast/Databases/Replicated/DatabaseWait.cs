@@ -10,9 +10,10 @@ internal static class DatabaseWait
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan ExplainInterval = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan NoCandidateLimit = TimeSpan.FromSeconds(5);
 
     /// <param name="done">What has happened to it, such as <c>created</c>.</param>
-    /// <exception cref="HoldfastException">It timed out, a member failed, or the database is stopped.</exception>
+    /// <exception cref="HoldfastException">It timed out, a member failed, or the role is stopped or held.</exception>
     public static async Task<ReplicatedDatabase> UntilHealthyAsync(
         Invocation run,
         string name,
@@ -24,7 +25,7 @@ internal static class DatabaseWait
         var time = run.Surroundings.Time;
         var hint = $"The members keep trying; see 'holdfast database status {name}'.";
         var (started, failures) = (time.GetTimestamp(), new MemberFailures());
-        var explained = started;
+        var (explained, promising) = (started, started);
         HashSet<string> shown = [];
         ReplicatedDatabase? database = null;
         await ProgressView.RunAsync(run.Report, $"Waiting for the members of database {name}…", async say =>
@@ -61,6 +62,19 @@ internal static class DatabaseWait
                     );
                 }
 
+                if (!HasNoCandidate(database))
+                    promising = time.GetTimestamp();
+                if (time.GetElapsedTime(promising) >= NoCandidateLimit)
+                {
+                    throw new HoldfastException(
+                        ErrorKind.Conflict,
+                        "database.no-primary",
+                        $"Database {name} was {done}, but no member can become its primary. "
+                            + string.Join(' ', database.Problems),
+                        $"The role waits, and changes no data. See 'holdfast role explain {name}'."
+                    );
+                }
+
                 if (time.GetElapsedTime(explained) >= ExplainInterval && database.Problems is [var reason, ..])
                 {
                     explained = time.GetTimestamp();
@@ -80,4 +94,17 @@ internal static class DatabaseWait
         run.Report.WarnAll(database!.Problems);
         return database;
     }
+
+    /// <summary>Whether a new role has found only copies that need a forced promotion.</summary>
+    private static bool HasNoCandidate(ReplicatedDatabase database) =>
+        database.SystemId is null
+        && database.Members.Any(member => member.State == DatabaseMemberState.Standby)
+        && database.Members.All(member =>
+            member
+                is {
+                    IsStale: false,
+                    CanTakeOver: false,
+                    State: DatabaseMemberState.Standby or DatabaseMemberState.Stopped
+                }
+        );
 }

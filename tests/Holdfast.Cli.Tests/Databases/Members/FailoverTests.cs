@@ -83,6 +83,14 @@ public sealed class FailoverTests
         await AssertRefusedAsync("database.other-database", a, source with { SystemId = "1" });
         await AssertRefusedAsync("database.source-not-ready", a, source with { Timeline = 6 });
 
+        // Replication rule 18: neither a rewind nor a clone replaces commits that no failover explains.
+        var unexplained = source with { ExplainedTimelines = [2, 3, 4] };
+        await AssertRefusedAsync("database.diverged-unexplained", a, unexplained);
+        await DataDirectoryTests.AssertRefusedAsync(
+            "database.diverged-unexplained",
+            a.Server.CloneAsync(unexplained, default)
+        );
+
         // Replication rules 10 and 11, for a crashed primary and for a running standby.
         Assert.Equal(Lineage.Diverged, await c.Server.CompareAsync(source, default));
         foreach (var member in new[] { a, c })

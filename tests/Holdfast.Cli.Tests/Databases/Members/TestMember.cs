@@ -54,10 +54,14 @@ internal sealed class TestMember : IAsyncDisposable
         await Wait.UntilAsync(async () => !await Server.IsRunningAsync(default));
     }
 
+    /// <summary>This primary, as if each of its promotions had been a failover.</summary>
     public async Task<SourceServer> AsSourceAsync()
     {
         var sample = await UntilAsync(_ => true);
-        return new(Options.Node, Options.ListenAddresses, sample.SystemId, sample.Position.Timeline);
+        return new(Options.Node, Options.ListenAddresses, sample.SystemId, sample.Position.Timeline)
+        {
+            ExplainedTimelines = [.. Enumerable.Range(1, sample.Position.Timeline)],
+        };
     }
 
     public async Task<ServerSample> UntilAsync(Func<ServerSample, bool> condition)

@@ -126,7 +126,7 @@ internal sealed class CopyMaker(ResourceContext context, LocalMember member, Mem
 
     private async Task<DataDirectory> CopyAsync(MemberView view, Func<SourceServer, Task<DataDirectory>> copy)
     {
-        var source = view.Source!;
+        var source = view.SourceForRepair();
         if (!view.Settings.CloneFromVault)
             return await copy(source);
 

@@ -291,7 +291,7 @@ internal sealed class MemberDriver(
             case MemberAction.Compare:
                 _comparison.Postpone();
                 await FollowAsync(view, cancellationToken);
-                _lineage = await member.Server.CompareAsync(view.Source!, cancellationToken);
+                _lineage = await member.Server.CompareAsync(view.SourceForRepair(), cancellationToken);
                 var isStuck = member.Sample is { StreamingFrom: null, IsReplaying: false };
                 if (isStuck && lineage == Lineage.Follows && _lineage == Lineage.Follows)
                     ReportStuck(view);

@@ -45,6 +45,15 @@ internal sealed record MemberView(
             }
             : null;
 
+    /// <summary>
+    /// Returns <see cref="Source"/> for a comparison, rewind or clone. Unlike that, it is not comparable by value.
+    /// </summary>
+    public SourceServer SourceForRepair() =>
+        Source! with
+        {
+            ExplainedTimelines = DivergenceRules.ExplainedTimelines(Cluster, Role),
+        };
+
     /// <summary>Gets whether this member is about to be stopped.</summary>
     public bool IsStopping =>
         Spec is { Desired: DesiredState.Offline } or { Deleting: true }

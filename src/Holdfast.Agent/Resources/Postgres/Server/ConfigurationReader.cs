@@ -30,6 +30,7 @@ internal sealed class ConfigurationReader(LocalConnection connection, string dat
             EXISTS (SELECT FROM pg_stat_wal_receiver WHERE status = 'streaming')
         """;
 
+    // initdb writes max_connections, at most 100. That is no edit, also when the role once set a lower limit.
     private const string ReadState = """
         WITH file AS MATERIALIZED (SELECT DISTINCT ON (sourcefile, lower(name)) sourcefile, lower(name) AS name, setting
             FROM pg_file_settings WHERE name IS NOT NULL ORDER BY sourcefile, lower(name), seqno DESC)
@@ -40,7 +41,8 @@ internal sealed class ConfigurationReader(LocalConnection connection, string dat
             ARRAY(SELECT lower(name) FROM pg_settings WHERE sourcefile LIKE '%/postgresql.auto.conf' AND context <> 'postmaster'),
             ARRAY(SELECT current_setting(name)::int4 FROM unnest($2) name),
             ARRAY(SELECT name FROM file WHERE sourcefile = $3 AND CASE WHEN name <> ALL($2) THEN true
-                WHEN setting ~ '^[0-9]{1,9}$' THEN setting::int4 > current_setting(name)::int4 END)
+                WHEN setting ~ '^[0-9]{1,9}$' THEN setting::int4 > current_setting(name)::int4
+                    AND NOT (name = 'max_connections' AND setting::int4 <= 100) END)
         """;
 
     private (string Version, ConfigurationState State)? _last;

@@ -19,6 +19,7 @@ internal sealed partial class ParameterCheck(
     private Dictionary<string, string>? _declared;
     private Dictionary<string, string> _accepted = [];
     private List<string> _problems = [];
+    private string? _startTag;
 
     /// <summary>The parameters to write. A rejected one keeps its last accepted value.</summary>
     public async Task<IReadOnlyDictionary<string, string>> AcceptAsync(
@@ -42,7 +43,13 @@ internal sealed partial class ParameterCheck(
             }
 
             saved.Write(SavedState.AcceptedParameters, JsonSerializer.Serialize(accepted));
-            _problems = [.. rejected.Select(pair => $"The parameter {pair.Key} was not applied: {pair.Value}")];
+            _problems =
+            [
+                .. rejected.Select(pair =>
+                    $"The parameter {pair.Key} was not applied: {pair.Value.TrimEnd('.')}. "
+                    + $"Change it, or fix the cause and run: holdfast database restart {options.Role}"
+                ),
+            ];
             (_declared, _accepted) = (declared.ToDictionary(), accepted);
         }
 
@@ -54,9 +61,9 @@ internal sealed partial class ParameterCheck(
     public void ConfirmStart() => saved.Write(SavedState.StartedParameters, JsonSerializer.Serialize(_accepted));
 
     /// <summary>
-    /// Returns to the parameters of the last successful start, until the declared ones change. Some values, such as
-    /// a missing library, fail only at a start. If those fail too, the parameters were not the cause. A member that
-    /// has never started has nothing to return to.
+    /// Returns to the parameters of the last successful start, until the declared ones change or a restart is
+    /// requested. Some values, such as a missing library, fail only at a start. If those fail too, the parameters were
+    /// not the cause. A member that has never started has nothing to return to.
     /// </summary>
     public void StartFailed(string cause)
     {
@@ -70,8 +77,17 @@ internal sealed partial class ParameterCheck(
         _problems =
         [
             .. _problems,
-            $"The changed parameters were not applied, because the server did not start: {cause}",
+            $"The changed parameters were not applied, because the server did not start: {cause.TrimEnd('.')}. "
+                + $"Take the change back, or fix the cause and run: holdfast database restart {options.Role}",
         ];
+    }
+
+    /// <summary>Tries the declared parameters again if a restart was requested since the last start.</summary>
+    public void BeforeStart(string tag)
+    {
+        if (tag != _startTag)
+            Retry();
+        _startTag = tag;
     }
 
     /// <summary>Tries the declared parameters again.</summary>

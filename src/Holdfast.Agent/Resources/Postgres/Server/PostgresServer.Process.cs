@@ -125,6 +125,7 @@ public sealed partial class PostgresServer
         _files.Prepare();
         if (_isStarting)
             _parameters.StartFailed(LastError());
+        _parameters.BeforeStart(configuration.Tag);
         var parameters = await AcceptParametersAsync(configuration, [], cancellationToken);
 
         // After a stop the control data is known already, which shortens a switchover.

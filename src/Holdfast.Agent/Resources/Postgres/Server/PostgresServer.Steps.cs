@@ -249,6 +249,7 @@ public sealed partial class PostgresServer
                 )
                 {
                     Major = source.Major,
+                    ExplainedTimelines = [.. source.ExplainedTimelines],
                 },
         };
 }

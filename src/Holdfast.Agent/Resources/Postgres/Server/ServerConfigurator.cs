@@ -109,10 +109,11 @@ internal sealed class ServerConfigurator(
         }
     }
 
-    private static string Instead(string name) =>
+    private string Instead(string name) =>
         PostgresParameters.WhyRefused(name, "") is { } refusal
             ? $"It {refusal}"
-            : $"Set it in the role's '{PostgresKeys.Parameters}'.";
+            : $"Set it in the role's '{PostgresKeys.Parameters}': "
+                + $"holdfast database set {options.Role} --parameter {name}=VALUE";
 
     /// <summary>Whether a standby has not streamed from its present upstream for a while.</summary>
     private bool IsIdle(ConfigurationState state, ServerConfiguration configuration)

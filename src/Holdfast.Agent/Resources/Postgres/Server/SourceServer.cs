@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Holdfast.Cluster.Naming;
 
 namespace Holdfast.Agent.Resources.Postgres.Server;
@@ -13,4 +14,7 @@ public sealed record SourceServer(NodeName Node, string Host, string SystemId, i
 
     /// <summary>Gets the ID of a copy that an administrator gave up. It is replaced even if its WAL cannot be saved.</summary>
     public string? DiscardedCopy { get; init; }
+
+    /// <summary>Gets the timelines at whose fork a copy may have diverged and still be replaced.</summary>
+    public ImmutableArray<int> ExplainedTimelines { get; init; } = [];
 }
