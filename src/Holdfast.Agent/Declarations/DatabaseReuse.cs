@@ -9,6 +9,8 @@ namespace Holdfast.Agent.Declarations;
 /// <summary>Tells the administrator what a new role does with the data of its deleted predecessor.</summary>
 internal static class DatabaseReuse
 {
+    private const string IfErased = "If that data was removed, the database starts empty.";
+
     /// <summary>Returns a warning if a deleted role of that name had data and no backup is restored.</summary>
     /// <exception cref="HoldfastException">It reuses outdated copies, which an older build would promote.</exception>
     public static string? Check(ClusterView view, RoleSpec role)
@@ -19,7 +21,7 @@ internal static class DatabaseReuse
         var reused = role.PossibleOwners.Select(role.DirectoryOn).Intersect(deleted.AllDirectories()).ToList();
         var (name, nodes) = ($"Database {role.Name}", string.Join(", ", reused.Select(member => member.Node)));
         if (deleted.IsContinuedBy(role))
-            return $"{name} reuses any data that the deleted role of that name left on {nodes}.";
+            return $"{name} reuses any data that the deleted role of that name left on {nodes}. {IfErased}";
 
         var latest = $"The deleted role of that name left its latest commits in {deleted.DescribeLatest()}.";
         if (reused.Count == 0)
@@ -32,7 +34,8 @@ internal static class DatabaseReuse
         if (RetirementRules.AreSupported(view))
         {
             return $"{name} reuses the copies on {nodes}, which may be outdated. {latest} "
-                + "Unless one of these copies is known to have them, the role waits for a forced promotion.";
+                + "Unless one of these copies is known to have them, the role waits for a forced promotion. "
+                + IfErased;
         }
 
         SpecProblem problem = new(
