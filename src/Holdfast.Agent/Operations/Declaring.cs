@@ -6,6 +6,7 @@ using Holdfast.Agent.Resources;
 using Holdfast.Agent.Resources.Names;
 using Holdfast.Agent.Resources.Processes;
 using Holdfast.Agent.Resources.Postgres.Archiving;
+using Holdfast.Agent.Syncs;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Calendars;
 using Holdfast.Cluster.Jobs;
@@ -53,7 +54,8 @@ internal sealed class Declaring(NodeName self, ClusterOperations operations, ILe
                 throw new HoldfastException(ErrorKind.Conflict, "role.mode-change", $"Role {role.Name} cannot change from mode {PolicyText.Format(other.Value.Mode)} to {PolicyText.Format(role.Mode)} while it is running.", $"Stop it first: holdfast role stop {role.Name} --wait",
                     details: new(SuggestedAction.Stop($"role:{role.Name}")));
             if (present?.Value is { WriteBack: { } hold } held && hold.AllDisks().Any(disk => DeviceOf(held, disk.Order.Disk) != DeviceOf(role, disk.Order.Disk))) throw WriteBackRules.Held(held);
-            roles.Add((present?.Value, declared.Over(present?.Value, role), present?.Revision ?? 0));
+            var next = SyncMemberships.Assign(present?.Value, declared.Over(present?.Value, role), operations.Format);
+            roles.Add((present?.Value, next, present?.Revision ?? 0));
         }
 
         var calendars = declared.Calendars.Select(calendar => (After: calendar, Known: view.Calendars.TryGetValue(calendar.Name, out var known) ? known : (Versioned<NamedCalendar>?)null)).ToList();
@@ -91,6 +93,8 @@ internal sealed class Declaring(NodeName self, ClusterOperations operations, ILe
         List<string> warnings = [.. declared.Warnings.Select(warning => warning.ToString()), .. declared.Roles.SelectMany(syncs.Warnings)];
         warnings.AddRange([.. notes, .. changed.SelectMany(role => DatabaseChanges.Warnings(role.Before, role.After, view))]);
         warnings.AddRange(changed.SelectMany(role => PruneScope.Warnings(role.After, after.Values)));
+        foreach (var role in changed)
+            warnings.AddRange(SyncMemberships.Warnings(role.Before, role.After, operations.Format));
         return new ApplyResponse(
             [.. roles.Select(role => Describe(role.Before, role.After))],
             calendars.Count == 0 ? null : [.. calendars.Select(calendar => new CalendarChange(calendar.After.Name, calendar.Known is null ? "create" : calendar.Known.Value.Value == calendar.After ? "unchanged" : "update"))],

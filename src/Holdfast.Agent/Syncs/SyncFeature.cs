@@ -132,7 +132,7 @@ internal sealed class SyncFeature : IAgentFeature
         var relations = new SyncRelations(view, view.Roles.ToDictionary(role => role.Key, role => role.Value.Value));
         return relations.Validate(sync).ToList() is { Count: > 0 } problems
             ? throw DeclarationErrors.Of(problems)
-            : sync;
+            : SyncMemberships.Assign(view.Roles.GetValueOrDefault(sync.Name).Value, sync, _cluster.Format);
     }
 
     private Task<string> DecideAsync(HttpContext http, SyncDecisionRequest request, bool confirmed) =>

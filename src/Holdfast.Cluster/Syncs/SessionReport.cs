@@ -119,7 +119,7 @@ public sealed record HeldChange(
     public string NextStep(string sync) =>
         CanReject
             ? $"Run 'holdfast sync confirm {sync}' or 'holdfast sync reject {sync}'"
-            : $"Mount the right disk, or run 'holdfast sync confirm {sync}'";
+            : $"Mount the right disk or correct the path, or run 'holdfast sync confirm {sync}'";
 }
 
 /// <summary>An administrator's answer to the <see cref="HeldChange"/> with this ID.</summary>

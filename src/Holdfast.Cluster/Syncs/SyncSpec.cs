@@ -70,7 +70,21 @@ public sealed record SyncEndpointSpec(
     NodeName? Node = null,
     RoleName? Role = null,
     string? User = null
-);
+)
+{
+    public const int MembershipFormat = 5;
+
+    /// <summary>
+    /// Gets the ID that it got when it joined the sync; null if it joined before <see cref="MembershipFormat"/>. Its
+    /// index stores the ID, and is retired once the sync has another one (ADR 171).
+    /// </summary>
+    [Upgrades.SinceFormat(MembershipFormat)]
+    public string? Membership { get; init; }
+
+    /// <summary>Gets how often its path, node or role has changed since it joined.</summary>
+    [Upgrades.SinceFormat(MembershipFormat)]
+    public int Moves { get; init; }
+}
 
 /// <summary>The limits above which a sync holds its changes for confirmation.</summary>
 public sealed record SyncBrakeSpec(bool Enabled = true, int MaxDeletions = 1000, int MaxPercent = 50);

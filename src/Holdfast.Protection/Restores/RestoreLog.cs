@@ -8,6 +8,7 @@ internal sealed class RestoreLog(RestoreRequest request, BackupMeter meter)
 {
     private readonly ConcurrentDictionary<string, bool> _unverifiable = new(StringComparer.Ordinal);
     private long _skipped, _files, _bytes, _written, _deleted, _verified, _failures, _overwritten, _preserved;
+    private long _targetFailures;
 
     public IncludeMatches Matches { get; } = new(request.Selection);
 
@@ -18,7 +19,7 @@ internal sealed class RestoreLog(RestoreRequest request, BackupMeter meter)
     {
         Overwritten = Interlocked.Read(ref _overwritten), Preserved = Interlocked.Read(ref _preserved),
         Skipped = Interlocked.Read(ref _skipped), MatchedAny = Matches.Any, Unmatched = Matches.Unmatched,
-        AddedSidecars = [.. AddedSidecars],
+        AddedSidecars = [.. AddedSidecars], TargetFailures = Interlocked.Read(ref _targetFailures),
     };
 
     public void Tell(string path, RestoreActionKind kind, long bytes)
@@ -63,8 +64,9 @@ internal sealed class RestoreLog(RestoreRequest request, BackupMeter meter)
 
     public void AddVerified() => Interlocked.Increment(ref _verified);
 
-    public void Report(string path, FileIssueKind kind, string message)
+    public void Report(string path, FileIssueKind kind, string message, bool inTarget = false)
     {
+        if (inTarget || kind == FileIssueKind.Metadata) Interlocked.Increment(ref _targetFailures);
         Interlocked.Increment(ref _failures);
         meter.AddIssue();
         request.OnIssue?.Invoke(new(path, kind, message));

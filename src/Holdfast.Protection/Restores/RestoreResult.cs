@@ -9,6 +9,9 @@ namespace Holdfast.Protection.Restores;
 /// <param name="Failures">The things that are not as they should be.</param>
 public sealed record RestoreResult(long Files, long Bytes, long WrittenBytes, long Deleted, long VerifiedFiles, long Failures)
 {
+    /// <summary>Gets how many of the failures have their cause in the target, and certainly not in the vault.</summary>
+    public long TargetFailures { get; init; }
+
     /// <summary>Gets how many existing files were changed or replaced.</summary>
     public long Overwritten { get; init; }
 

@@ -20,7 +20,10 @@ public sealed record RestoreSelection
     /// <summary>Gets the very paths that are restored; null, the default, when patterns say it.</summary>
     public PathSet? Only { get; init; }
 
-    /// <summary>Gets whether nothing is left out.</summary>
+    /// <summary>Gets directories that stay as they are in the target, whatever the user selected.</summary>
+    public IReadOnlySet<string>? Untouched { get; init; }
+
+    /// <summary>Gets whether the user left nothing out.</summary>
     public bool IsAll => Only is null && !HasExcludes && !HasIncludes;
 
     /// <exception cref="HoldfastException"><c>restore.selection</c>: both includes and excludes.</exception>
@@ -29,9 +32,13 @@ public sealed record RestoreSelection
         if (HasExcludes && HasIncludes) throw new HoldfastException(ErrorKind.Invalid, "restore.selection", "Includes and excludes cannot be combined.", "Use one of them.");
     }
 
+    /// <summary>Whether a directory, or something below it, may be restored.</summary>
+    public bool Reaches(string path) => Select(path) is not (false, false);
+
     /// <summary>Whether something is restored, and whether something below it may be.</summary>
     internal (bool IsSelected, bool Below) Select(string path)
     {
+        if (Untouched?.Contains(path) == true) return (false, false);
         if (Only is not null) return Only.Select(path);
         if (HasExcludes)
         {

@@ -309,13 +309,13 @@ internal sealed class RestoreWalk(IRestoreSource vault, TargetRoot? target, Rest
         // A backup has an empty directory where it left out what was mounted, and where a disk was missing: that says nothing of what is there now.
         if (target.MountOf(frame.Path) != target.MountOf(held.Path))
         {
-            if (names.Count > 0) log.Report(frame.SnapshotPath, FileIssueKind.Unreadable, $"This is on another mount, so {Extra(extra.Count)} kept. To delete here, restore this directory separately.");
+            if (names.Count > 0) log.Report(frame.SnapshotPath, FileIssueKind.Unreadable, $"This is on another mount, so {Extra(extra.Count)} kept. To delete here, restore this directory separately.", inTarget: true);
             return;
         }
 
         if (frame == held && names.Count == 0)
         {
-            log.Report(frame.SnapshotPath, FileIssueKind.Unreadable, $"The directory is empty in the snapshot, perhaps because a disk was not mounted, so {Extra(extra.Count)} kept. Delete manually if needed.");
+            log.Report(frame.SnapshotPath, FileIssueKind.Unreadable, $"The directory is empty in the snapshot, perhaps because a disk was not mounted, so {Extra(extra.Count)} kept. Delete manually if needed.", inTarget: true);
             return;
         }
 
@@ -334,7 +334,7 @@ internal sealed class RestoreWalk(IRestoreSource vault, TargetRoot? target, Rest
         }
         catch (LinuxError error)
         {
-            log.Report(snapshotPath, FileIssueKind.Unreadable, error.Message);
+            log.Report(snapshotPath, FileIssueKind.Unreadable, error.Message, inTarget: true);
             return false;
         }
     }

@@ -23,6 +23,7 @@ internal static class Batch
 
         var items = replica.Read(index => operations.Select(operation => Plan(replica, index, operation)).ToList());
         using var stager = new Stager(replica, cancellationToken);
+        replica.Bursts?.BeginBatch();
         try
         {
             stager.Stage(items, content);
@@ -31,6 +32,8 @@ internal static class Batch
         }
         finally
         {
+            replica.Bursts?.EndBatch();
+
             // A complete partial file that no operation has judged yet is as good as an interrupted one.
             foreach (var item in items.Where(item => item.Result?.Outcome != OperationOutcome.Applied))
             {

@@ -37,6 +37,12 @@ public sealed record EndpointOptions
     /// <summary>Gets whether opening it removes the unused state of other syncs without a name.</summary>
     public bool ExpiresState { get; init; }
 
+    /// <summary>Gets its membership of a cluster's sync. An index of another membership is discarded.</summary>
+    public EndpointMembership? Membership { get; init; }
+
+    /// <summary>Gets whether a multi-way history outlasts a filter that excludes its paths for a while.</summary>
+    public bool KeepsExcludedHistory { get; init; }
+
     /// <summary>Gets the most bytes of kept versions on one file system. The default is a fifth of its size.</summary>
     public long? KeepVersionsSize { get; init; }
 

@@ -29,7 +29,7 @@ internal static class IndexRetention
         && !KnowsMountedFiles(index)
         && !HasUnstoredMetadata(index);
 
-    private static bool WasLastOneWay(FileIndex index) => OneWayHistory.IsOneWay(index.GetCursor(OneWayHistory.Key));
+    public static bool WasLastOneWay(FileIndex index) => OneWayHistory.IsOneWay(index.GetCursor(OneWayHistory.Key));
 
     private static bool WasAlwaysOneWay(FileIndex index, bool hasReceived) =>
         WasLastOneWay(index) && (index.GetValue(Key), hasReceived) is ([Format, OnlyOneWay], _) or ([], false);

@@ -186,7 +186,13 @@ internal static class IntentJournal
         RowCodec.WriteBytes(writer, intent.Row.Path.Bytes);
 
         // Rows follow each other here, so an older build could not skip the versions of their parts.
-        RowCodec.Write(writer, intent.Row with { Entry = intent.Row.Entry with { Parts = default } });
+        RowCodec.Write(
+            writer,
+            intent.Row with
+            {
+                Entry = intent.Row.Entry with { Parts = default, Earlier = default },
+            }
+        );
         writer.Write7BitEncodedInt64(intent.Expected);
         writer.Write(intent.IsResolution);
         RowCodec.WriteBytes(writer, intent.Staged);

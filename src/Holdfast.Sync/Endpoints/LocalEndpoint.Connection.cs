@@ -70,7 +70,7 @@ public sealed partial class LocalEndpoint
         using var call = replica.Calls.Enter();
         _connection = new(replica, request, request.DryRun ? default : replica.Admit(request.Epoch));
         replica.NarrowsLostGroups = request.NarrowsLostGroups;
-        return new(replica.Read(index => index.Replica), replica.FilterId) { Warning = replica.Warning };
+        return new(replica.Read(index => index.Replica), replica.FilterId) { Warning = replica.Once(replica.Warning) };
     }
 
     private CancellationTokenSource Link(CancellationToken caller) =>

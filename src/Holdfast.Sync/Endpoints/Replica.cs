@@ -37,6 +37,7 @@ internal sealed partial class Replica : IAsyncDisposable
         NestedRoots = new(Root, SyncId);
         DirectoryPatterns = new(options, Root.Name);
         UnstoredAcls = new(Time);
+        Bursts = request.Watch ? new(Time) : null;
     }
 
     public EndpointOptions Options { get; }
@@ -65,6 +66,12 @@ internal sealed partial class Replica : IAsyncDisposable
     /// <summary>Gets or sets <see cref="OpenRequest.NarrowsLostGroups"/> of the latest connection.</summary>
     public bool NarrowsLostGroups { get; set; }
 
+    /// <summary>Gets whether excluded paths keep their history. A one-way history is not worth it.</summary>
+    public bool KeepsExcludedHistory { get; private set; }
+
+    /// <summary>Gets what divides a watch into the bursts that an undo reverts; null for a single run.</summary>
+    public BurstClock? Bursts { get; }
+
     public GrowingFiles GrowingFiles { get; } = new();
 
     public UnstoredAcls UnstoredAcls { get; }
@@ -87,6 +94,8 @@ internal sealed partial class Replica : IAsyncDisposable
         {
             replica = new(options, request);
             replica.FilterId = replica._storage.Index.UseFilter(replica.Filter.Id);
+            replica.KeepsExcludedHistory =
+                options.KeepsExcludedHistory && !IndexRetention.WasLastOneWay(replica._storage.Index);
             if (!request.DryRun && replica.State.IsInTree)
                 replica.Recover();
             if (watch)

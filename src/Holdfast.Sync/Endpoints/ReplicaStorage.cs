@@ -12,6 +12,8 @@ namespace Holdfast.Sync.Endpoints;
 /// </summary>
 internal sealed class ReplicaStorage : IDisposable
 {
+    private const string MembershipKey = "membership";
+
     private readonly DirectoryInfo? _scratch;
 
     public ReplicaStorage(EndpointOptions options, OpenRequest request)
@@ -44,6 +46,9 @@ internal sealed class ReplicaStorage : IDisposable
                 if (options.ExpiresState)
                     ExpireState(options);
             }
+
+            if (options.Membership is { } membership)
+                Join(membership);
         }
         catch
         {
@@ -58,7 +63,7 @@ internal sealed class ReplicaStorage : IDisposable
 
     public FileIndex Index { get; }
 
-    /// <summary>Gets why a dry run does not use the stored index.</summary>
+    /// <summary>Gets why the stored index is not used.</summary>
     public SyncProblem? Warning { get; private set; }
 
     /// <summary>Gets the epoch that was stored before this open.</summary>
@@ -86,6 +91,23 @@ internal sealed class ReplicaStorage : IDisposable
     }
 
     private Location DamageMarker => new(State.Directory, "damaged");
+
+    // Files that were deleted while the directory was outside the sync must not count as deletions.
+    private void Join(EndpointMembership membership)
+    {
+        var stored = Index.GetValue(MembershipKey);
+        if (stored.AsSpan().SequenceEqual(membership.Encode()))
+            return;
+        if (!membership.Continues(stored))
+        {
+            if (Index.State.Sequence > 0)
+                Warning = SyncProblems.HistoryRetired;
+            Index.Reset();
+        }
+
+        Index.SetValue(MembershipKey, membership.Encode());
+        Index.Commit(durable: true);
+    }
 
     private void ExpireState(EndpointOptions options)
     {

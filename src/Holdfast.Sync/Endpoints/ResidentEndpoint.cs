@@ -53,7 +53,13 @@ public sealed class ResidentEndpoint(EndpointOptions options, string syncId) : I
             // Otherwise a new index, and then the peers' files, would go into the bare mount point.
             var mountPoint = RootDescriber.Describe(options).MountPoint;
             if (_mountPoint is not null && !PathParts.IsIn(mountPoint, _mountPoint))
-                throw SyncErrors.RootUnavailable(options.Root, $"nothing is mounted on {_mountPoint}");
+            {
+                throw SyncErrors.RootUnavailable(
+                    options.Root,
+                    $"nothing is mounted on {_mountPoint}. If its files were moved off that disk, run "
+                        + $"'holdfast role stop {syncId} --wait' and 'holdfast role start {syncId}'"
+                );
+            }
 
             // The connection refuses a stale epoch. The index opens first, so that the stored epoch can be reported.
             var replica = _replica = Replica.Open(options, request with { Epoch = long.MaxValue }, watch: true);

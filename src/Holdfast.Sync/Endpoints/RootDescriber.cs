@@ -33,6 +33,8 @@ internal static class RootDescriber
                 .Where(mount => PathParts.IsIn(nearest, mount.Target))
                 .MaxBy(mount => mount.Target.Length);
             var (boot, user) = (ReadId("/proc/sys/kernel/random/boot_id"), LibC.geteuid());
+            var histories = canRead && options.ListsHistories ? SyncHistories.List(directory) : [];
+            var volume = VolumeStat.Of(directory);
             return new()
             {
                 HostName = Environment.MachineName,
@@ -45,7 +47,9 @@ internal static class RootDescriber
                 Account = Account.NameOfUser(user) ?? user.ToString(CultureInfo.InvariantCulture),
                 Exists = exists,
                 IsFile = exists && DiskStat.Of(directory).Kind == EntryKind.File,
-                Histories = canRead && options.ListsHistories ? SyncHistories.List(directory) : [],
+                Histories = histories.ConvertAll(history => history.SyncId),
+                HistoryReplicas = histories.ConvertAll(history => history.Replica),
+                DiskId = volume.IsLocalDisk ? IdentifyDisk(mount?.Target ?? "/") : 0,
                 RootMetadata = canRead ? MetadataReader.Read(self, self.Stat()) : null,
                 CanRead = canRead,
                 CanWrite =
@@ -54,7 +58,7 @@ internal static class RootDescriber
                     && self.Allows(Location.Write | Location.Search),
                 CanSetOwner = user == 0,
                 FileSystem = mount?.FileSystem ?? "",
-                FreeBytes = VolumeStat.Of(directory).FreeBytes,
+                FreeBytes = volume.FreeBytes,
             };
         }
         catch (LinuxError error)
@@ -92,6 +96,12 @@ internal static class RootDescriber
 
     private static Descriptor Open(string path) =>
         Descriptor.OpenAt(LibC.AtCurrentDirectory, LinuxPath.Of(path).Terminated, LibC.PathOnly, 0);
+
+    private static long IdentifyDisk(string mountPoint)
+    {
+        using var top = Open(mountPoint);
+        return DiskStat.Of(top).Fingerprint | 1;
+    }
 
     private static string Identify(string boot, string path)
     {

@@ -9,8 +9,11 @@ internal static class SyncHistories
 {
     private const int IdLength = 16;
 
-    /// <summary>Lists their sync IDs. It must not run while this process has one of them open, or SQLite loses its lock.</summary>
-    public static List<string> List(Descriptor root)
+    /// <summary>Whether an ID is that of a sync without a name.</summary>
+    public static bool IsDerived(string syncId) => syncId.Length == IdLength && syncId.All(char.IsAsciiHexDigitLower);
+
+    /// <summary>It must not run while this process has one of them open, or SQLite loses its lock.</summary>
+    public static List<(string SyncId, ReplicaId Replica)> List(Descriptor root)
     {
         try
         {
@@ -18,9 +21,10 @@ internal static class SyncHistories
             return
             [
                 .. (syncs is null ? [] : DirectoryListing.Read(syncs))
-                    .Where(id =>
-                        id.Length == IdLength && id.All(char.IsAsciiHexDigitLower) && IsAtHome(root, syncs!, id)
-                    )
+                    .Where(IsDerived)
+                    .Select(id => (Id: id, Replica: FindReplicaAtHome(root, syncs!, id)))
+                    .Where(found => found.Replica is not null)
+                    .Select(found => (found.Id, found.Replica!.Value))
                     .Take(ISyncEndpoint.MaxBatch),
             ];
         }
@@ -31,11 +35,14 @@ internal static class SyncHistories
         }
     }
 
-    private static bool IsAtHome(Descriptor root, Descriptor syncs, string id)
+    private static ReplicaId? FindReplicaAtHome(Descriptor root, Descriptor syncs, string id)
     {
         using var state = OwnDirectory.TryOpen(syncs, id);
-        return state is not null
+        return
+            state is not null
             && OwnDirectory.IsOwn(state)
-            && FileIndex.PeekHome(state) == StateDirectory.HomeOf(state, root);
+            && FileIndex.PeekHome(state) == StateDirectory.HomeOf(state, root)
+            ? FileIndex.PeekReplica(state)
+            : null;
     }
 }

@@ -15,22 +15,31 @@ internal static class SyncProblems
     public static SyncProblem Unmounted { get; } =
         new(
             "sync.unmounted",
-            "The file system that was mounted here is gone. Mount it again, exclude the directory, "
-                + "or remove the directory to confirm that its files are deleted."
+            "The file system that was mounted here is gone. Mount it again, or copy all its files here. To accept the "
+                + "directory as it is, move it out of the folder, sync, and move it back. "
+                + "The missing files are then deleted."
         );
 
     public static SyncProblem MountedOver { get; } =
         new(
             "sync.mounted-over",
-            "A file system was mounted here and hides synced files. Unmount it, copy the missing files into it, "
+            "A file system was mounted here and hides synced files. Unmount it, copy the current files into it, "
                 + "or exclude the directory. To delete the files, unmount it, delete them and sync first."
         );
 
     public static SyncProblem MountReplaced { get; } =
         new(
             MountedOver.Code,
-            "Another file system is mounted here and lacks synced files. Mount the previous one, copy the missing "
-                + "files, or exclude the directory. To delete the files, unmount it, remove the directory and sync."
+            "Another file system is mounted here and lacks synced files, or has older ones. Mount the previous one, "
+                + "copy the current files, or exclude the directory. "
+                + "To delete the files, unmount it, remove the directory and sync."
+        );
+
+    public static SyncProblem HistoryRetired { get; } =
+        new(
+            "sync.history-retired",
+            "The directory left this sync earlier, or belonged to a former sync of this name, so it starts with "
+                + "a first run. Files that were deleted in the meantime may come back."
         );
 
     public static SyncProblem VersionsGrow { get; } =
@@ -99,7 +108,8 @@ internal static class SyncProblems
     public static SyncProblem VersionsUnavailable(SyncPath volume) =>
         new(
             "sync.versions-unavailable",
-            $"Some versions were kept in {volume}/.holdfast/versions, which is missing. Mount the file system there."
+            $"Some versions were kept in {volume}/.holdfast/versions, which is missing. Mount the file system there. "
+                + "If it was retired, create that directory to confirm that they are gone."
         );
 
     public static SyncProblem IndexIgnored(string cause) =>

@@ -58,7 +58,7 @@ internal sealed class VersionReservation(Replica replica, FileIndex index)
     {
         try
         {
-            replica.Keeper.MarkRun();
+            replica.Keeper.MarkRun(replica.Bursts?.Start);
             return true;
         }
         catch (LinuxError error)

@@ -78,21 +78,10 @@ internal sealed partial class FileIndex : IDisposable
     public bool WasCopied { get; }
 
     /// <summary>Reads which directory an index was created in, and writes nothing. Returns null if it cannot tell.</summary>
-    public static long? PeekHome(Descriptor directory)
-    {
-        try
-        {
-            using var database = new Database($"{Location.ProcPath(directory)}/{FileName}", isImmutable: true);
-            using var query = database.Prepare("SELECT value FROM state WHERE key = ?1").Bind(1, "home"u8);
-            return query.Step() && query.Bytes(0) is { Length: sizeof(long) } value
-                ? BinaryPrimitives.ReadInt64LittleEndian(value)
-                : null;
-        }
-        catch (IndexException)
-        {
-            return null;
-        }
-    }
+    public static long? PeekHome(Descriptor directory) => PeekNumber(directory, "home"u8);
+
+    public static ReplicaId? PeekReplica(Descriptor directory) =>
+        PeekNumber(directory, "replica"u8) is { } number ? new ReplicaId((ulong)number) : null;
 
     /// <summary>Discards the rows and cursors and takes a new replica ID.</summary>
     public void Reset()
@@ -140,6 +129,7 @@ internal sealed partial class FileIndex : IDisposable
             return id;
         id = $"{digest}-{Guid.NewGuid():N}";
         SetValue("filter", Encoding.ASCII.GetBytes(id));
+        RestoreExcludedRows();
         Commit();
         return id;
     }
@@ -159,6 +149,22 @@ internal sealed partial class FileIndex : IDisposable
         _writer.Dispose();
         _reader.Dispose();
         _buffer.Dispose();
+    }
+
+    private static long? PeekNumber(Descriptor directory, ReadOnlySpan<byte> key)
+    {
+        try
+        {
+            using var database = new Database($"{Location.ProcPath(directory)}/{FileName}", isImmutable: true);
+            using var query = database.Prepare("SELECT value FROM state WHERE key = ?1").Bind(1, key);
+            return query.Step() && query.Bytes(0) is { Length: sizeof(long) } value
+                ? BinaryPrimitives.ReadInt64LittleEndian(value)
+                : null;
+        }
+        catch (IndexException)
+        {
+            return null;
+        }
     }
 
     private long ReadFormat()

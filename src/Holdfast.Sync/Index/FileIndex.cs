@@ -45,8 +45,8 @@ internal sealed partial class FileIndex
     /// <summary>Stores a row with the sequence number that it has.</summary>
     public IndexRow Put(IndexRow? old, IndexRow row)
     {
-        _buffer.SetLength(0);
-        RowCodec.Write(_writer, row);
+        if (EarlierContents.After(old?.Entry, row.Entry) is var earlier && earlier != row.Entry.Earlier)
+            row = row with { Entry = row.Entry with { Earlier = earlier } };
         var isFile = row.Kind == EntryKind.File;
         Write("INSERT OR REPLACE INTO entries VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7)")
             .Bind(1, row.Path.Bytes)
@@ -60,18 +60,10 @@ internal sealed partial class FileIndex
                     : 0
             )
             .Bind(6, row.IsMount || row.Unknown is not null ? 1 : 0)
-            .Bind(7, _buffer.GetBuffer().AsSpan(0, (int)_buffer.Length))
+            .Bind(7, Encode(row))
             .Run();
         Track(old, row);
         return row;
-    }
-
-    public void Remove(SyncPath path)
-    {
-        if (Get(path) is not { } old)
-            return;
-        Write("DELETE FROM entries WHERE path = ?1").Bind(1, path.Bytes).Run();
-        Track(old, null);
     }
 
     /// <summary>Reads rows beneath a directory in path order, after a path and above a sequence number.</summary>
@@ -184,6 +176,14 @@ internal sealed partial class FileIndex
                 rows.Add(Decode(DecodePath(query.Bytes(0)), query.Bytes(1)));
             return rows;
         }
+    }
+
+    // Valid until the next row is encoded or decoded.
+    private ReadOnlySpan<byte> Encode(IndexRow row)
+    {
+        _buffer.SetLength(0);
+        RowCodec.Write(_writer, row);
+        return _buffer.GetBuffer().AsSpan(0, (int)_buffer.Length);
     }
 
     private IndexRow Decode(SyncPath path, ReadOnlySpan<byte> data)

@@ -20,6 +20,9 @@ internal static class RowCodec
 
         /// <summary>They come last, where release c1d8ed89 ignores them.</summary>
         Versions = 64,
+
+        /// <summary>They follow the versions, where release 448f6733 ignores them.</summary>
+        Earlier = 128,
     }
 
     public static void Write(BinaryWriter writer, IndexRow row)
@@ -30,6 +33,7 @@ internal static class RowCodec
             | (row.Observed is null ? 0 : Parts.Observed)
             | (row.Unknown is null ? 0 : Parts.Unknown)
             | (row.IsMount ? Parts.Mount : 0)
+            | (entry.Earlier.IsEmpty ? 0 : Parts.Earlier)
             | (row.IsRacy ? Parts.Racy : 0)
             | (entry.LinkGroup == 0 ? 0 : Parts.Linked)
             | (entry.ContentVersion == entry.Version && entry.AccessVersion == entry.Version ? 0 : Parts.Versions);
@@ -69,6 +73,9 @@ internal static class RowCodec
             WriteBytes(writer, entry.Parts.Content.Bytes);
             WriteBytes(writer, entry.Parts.Access.Bytes);
         }
+
+        if (!entry.Earlier.IsEmpty)
+            WriteBytes(writer, entry.Earlier.Bytes);
     }
 
     public static IndexRow Read(BinaryReader reader, SyncPath path)
@@ -102,6 +109,7 @@ internal static class RowCodec
             Parts = parts.HasFlag(Parts.Versions)
                 ? new(VersionVector.FromBytes(ReadBytes(reader)), VersionVector.FromBytes(ReadBytes(reader)))
                 : default,
+            Earlier = parts.HasFlag(Parts.Earlier) ? EarlierContents.FromBytes(ReadBytes(reader)) : default,
             LinkGroup = parts.HasFlag(Parts.Linked) ? fileId : 0,
             Problem = kind == EntryKind.Excluded ? SyncProblems.SpecialFile : null,
         };

@@ -35,6 +35,15 @@ public sealed record EndpointDescription
     /// <summary>Gets the IDs of the syncs without a name that have an index of this very directory, not of a copy.</summary>
     public IReadOnlyList<string> Histories { get; init; } = [];
 
+    /// <summary>Gets the replica of each of the <see cref="Histories"/>. Release 448f6733 sends none.</summary>
+    public IReadOnlyList<ReplicaId> HistoryReplicas { get; init; } = [];
+
+    /// <summary>
+    /// Gets a number that identifies the root's file system, also after a reboot or a failover. A clone has the same
+    /// one. It is 0 unless the file system is a POSIX one on a local disk.
+    /// </summary>
+    public long DiskId { get; init; }
+
     /// <summary>Gets the root's owner, mode and attributes, if it can be read.</summary>
     public EntryMetadata? RootMetadata { get; init; }
 

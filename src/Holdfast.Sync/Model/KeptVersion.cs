@@ -61,5 +61,7 @@ public sealed record VersionPage(IReadOnlyList<KeptVersion> Versions, IReadOnlyL
 /// <summary>Selects kept versions.</summary>
 /// <param name="Path">A file, or a directory with everything beneath it. The root selects all.</param>
 /// <param name="Since">If given, only versions that were kept at or after this time.</param>
-/// <param name="LastRun">Only the versions of the last sync run that changed files here. An undo is no such run.</param>
+/// <param name="LastRun">
+/// Only the versions of the last sync run that changed files here, or of a watch's last burst. An undo is no such run.
+/// </param>
 public sealed record VersionQuery(SyncPath Path = default, DateTimeOffset? Since = null, bool LastRun = false);

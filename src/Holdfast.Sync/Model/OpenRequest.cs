@@ -35,7 +35,7 @@ public sealed record OpenRequest
 /// <param name="FilterId">Changes whenever the filters do, which makes the session compare every path again.</param>
 public sealed record ReplicaInfo(ReplicaId Replica, string FilterId)
 {
-    /// <summary>Gets why a dry run does not use the stored index.</summary>
+    /// <summary>Gets why the stored index is not used.</summary>
     public SyncProblem? Warning { get; init; }
 }
 

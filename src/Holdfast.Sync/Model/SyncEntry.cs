@@ -30,6 +30,8 @@ public sealed record SyncEntry
     /// <summary>Gets the digest of a file's content, or null until something has read the file.</summary>
     public BlobId? Hash { get; init; }
 
+    public EarlierContents Earlier { get; init; }
+
     public EntryMetadata Metadata { get; init; } = EntryMetadata.None;
 
     /// <summary>Gets a symlink's target.</summary>

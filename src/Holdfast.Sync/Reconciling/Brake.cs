@@ -11,6 +11,9 @@ internal enum Loss : byte
     Deleted,
     Emptied,
     Overwritten,
+
+    /// <summary>A file is overwritten with an earlier version.</summary>
+    Reverted,
 }
 
 /// <summary>Numbers of files that one endpoint loses.</summary>
@@ -18,6 +21,9 @@ internal readonly record struct Losses(long Deleted, long Emptied, long Overwrit
 {
     /// <summary>Gets numbers beyond every limit. With them as the recent losses, any further loss is held.</summary>
     public static Losses OverLimit => new(int.MaxValue, 0, int.MaxValue);
+
+    /// <summary>Gets how many of the overwritten files return to earlier versions.</summary>
+    public long Reverted { get; init; }
 
     public long Total => Deleted + Emptied + Overwritten;
 
@@ -27,6 +33,7 @@ internal readonly record struct Losses(long Deleted, long Emptied, long Overwrit
             Loss.Deleted => this with { Deleted = Deleted + 1 },
             Loss.Emptied => this with { Emptied = Emptied + 1 },
             Loss.Overwritten => this with { Overwritten = Overwritten + 1 },
+            Loss.Reverted => this with { Overwritten = Overwritten + 1, Reverted = Reverted + 1 },
             _ => this,
         };
 }
@@ -38,6 +45,10 @@ internal static class Brake
     private const int MinDeletionsOfAll = 3;
     private const int MinDeletions = 10;
     private const int MinOverwrites = 100;
+
+    // A restore also deletes the files that are newer than its backup, so those count once a few files go back.
+    private const int MinRollback = 10;
+    private const int MinReverted = 3;
 
     /// <summary>Whether a source that was rebuilt lacks so much that it may be another folder. No minimum applies.</summary>
     public static bool DistrustsNewSource(BrakeOptions options, Losses planned, long targetFiles) =>
@@ -60,6 +71,15 @@ internal static class Brake
 
         var files = targetFiles + recent.Deleted;
         var deleted = planned.Deleted + recent.Deleted;
+        var reverted = planned.Reverted + recent.Reverted;
+        if (
+            options.MaxPercent < 100
+            && planned.Reverted > 0
+            && reverted >= MinReverted
+            && reverted + deleted >= MinRollback
+        )
+            return HoldReason.Rollback;
+
         var gone = deleted + planned.Emptied + recent.Emptied;
         var isAll = options.MaxPercent < 100 && deleted >= Math.Max(files, MinDeletionsOfAll);
         if (

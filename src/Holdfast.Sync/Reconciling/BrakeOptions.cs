@@ -11,7 +11,7 @@ public sealed record BrakeOptions
 
     /// <summary>
     /// Gets the largest share of an endpoint's files that may be deleted (from 10 files on) or overwritten (from 100
-    /// files on). The default is 50; 100 turns this limit off.
+    /// files on). The default is 50; 100 turns this limit off, and lets files return to earlier versions.
     /// </summary>
     public int MaxPercent { get; init; } = 50;
 

@@ -12,4 +12,7 @@ public enum HoldReason
 
     /// <summary>An endpoint is not the tree that was synced before. Its disk may be unmounted.</summary>
     ReplacedRoot,
+
+    /// <summary>Files return to earlier versions, as after a restore at one endpoint.</summary>
+    Rollback,
 }

@@ -54,6 +54,17 @@ internal static class Reconciler
             _ => true,
         };
 
+    /// <summary>
+    /// Whether a file of other content is an earlier version of the current one. A file that has returned to an
+    /// earlier content before may alternate between a few, so only its time counts.
+    /// </summary>
+    public static bool IsEarlierVersion(SyncEntry incoming, SyncEntry current) =>
+        (incoming.Kind, current.Kind) is (EntryKind.File, EntryKind.File)
+        && (
+            HasLaterTime(current, incoming)
+            || (current.Earlier.Contains(incoming) && !current.Earlier.Contains(current))
+        );
+
     // The source wins whatever the history, so an edit at the destination is repaired.
     private static Decision Push(SyncRule rule, SyncEntry source, SyncEntry destination, Veto veto)
     {
@@ -116,6 +127,7 @@ internal static class Reconciler
     {
         var verdict = HaveSameContent(incoming, current) switch
         {
+            false when LacksHash(incoming) && current.Earlier.HasLength(incoming.Size) => Verdict.NeedsHashes,
             false => incoming.Exists ? Verdict.Put : Verdict.Delete,
             null => WasProbablyRewritten(incoming, current) ? Verdict.Put : Verdict.NeedsHashes,
             _ when (incoming.LinkGroup == 0) != (current.LinkGroup == 0) => Verdict.Put,

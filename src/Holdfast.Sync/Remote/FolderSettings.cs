@@ -53,6 +53,7 @@ public sealed record FolderSettings
             PrefersCache = PrefersCache,
             ListsHistories = true,
             ExpiresState = true,
+            KeepsExcludedHistory = true,
         };
 
     public LockGuardOptions ForLockGuard(string root, Action<string>? warn) =>

@@ -72,6 +72,8 @@ internal static class WireDecoder
             Exists = description.Exists,
             IsFile = description.IsFile,
             Histories = List(description.Histories, Name),
+            HistoryReplicas = List(description.HistoryReplicas, value => new ReplicaId(value)),
+            DiskId = description.DiskId,
             RootMetadata = Decode(description.RootMetadata),
             CanRead = description.CanRead,
             CanWrite = description.CanWrite,
@@ -106,6 +108,7 @@ internal static class WireDecoder
                 VersionVector.FromBytes(entry.AccessVersion.Span)
             ),
             IsOnOtherFileSystem = entry.IsOnOtherFileSystem,
+            Earlier = EarlierContents.FromBytes(entry.EarlierContents.Span),
             Sequence = NotNegative(entry.Sequence),
             Size = NotNegative(entry.Size),
             Hash = Hash(entry.Hash),

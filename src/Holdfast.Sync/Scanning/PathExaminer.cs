@@ -16,6 +16,9 @@ internal sealed class PathExaminer(Replica replica, FileIndex index) : IDisposab
     /// <summary>Up to this size, a file with a new ctime or inode is hashed to see whether it really changed.</summary>
     public const long MaxVerifiedSize = 256 << 20;
 
+    // FAT rounds modification times to this many nanoseconds.
+    private const long CoarsestTime = 2_000_000_000;
+
     private readonly Dictionary<SyncPath, EntryKind> _parents = [];
     private (SyncPath Path, Descriptor Directory, ExactNames Names)? _open;
 
@@ -26,7 +29,7 @@ internal sealed class PathExaminer(Replica replica, FileIndex index) : IDisposab
     {
         if (replica.Filter.Excludes(path))
         {
-            index.Remove(path);
+            index.Exclude(path, replica.KeepsExcludedHistory);
             return null;
         }
 
@@ -160,32 +163,50 @@ internal sealed class PathExaminer(Replica replica, FileIndex index) : IDisposab
         }
     }
 
-    // What is not synced cannot be deleted, and counts as present.
-    private bool Exists(IndexRow row)
+    // Whether another file system can take the place of the one that the rows describe, without losing anything.
+    private bool WasCopiedTo(SyncPath directory, bool isMount)
     {
-        if (!row.Entry.Exists || replica.Filter.Excludes(row.Path))
-            return true;
+        // What is not synced cannot be deleted. Each ext4 file system has a lost+found of its own.
+        var synced = LiveRowsBeneath(directory)
+            .Where(row => row.Entry.Exists && !replica.Filter.Excludes(row.Path))
+            .Where(row => row.Entry.Kind != EntryKind.Directory || !row.Path.Name.SequenceEqual("lost+found"u8));
+
+        // Without any file, a retired disk looks like one that is not mounted.
+        return synced.All(IsCurrent) && (isMount || synced.Any(row => row.Entry.Kind != EntryKind.Directory));
+    }
+
+    private bool IsCurrent(IndexRow row)
+    {
         using var parent = replica.Root.TryOpenDirectory(row.Path.Parent);
-        return parent is not null && new Location(parent, row.Path.Name).TryStat() is not null;
+        if (parent is null || new Location(parent, row.Path.Name).TryStat() is not { Identity: var found })
+            return false;
+        var tolerance = found.Size == row.Stat.Size ? CoarsestTime : 0;
+        return row.Entry.Kind != EntryKind.File || found.Modified >= row.Stat.Modified - tolerance;
+    }
+
+    // Unlike other causes, this one replaces the recorded one, whose advice no longer fits.
+    private IndexRow MarkWrongMount(IndexRow row, SyncProblem problem)
+    {
+        var marked = MarkUnknown(row.Path, problem);
+        return marked.Unknown == problem ? marked : index.Append(marked, marked with { Unknown = problem }, false);
     }
 
     private IndexRow RecordPresent(SyncPath path, IndexRow? old, Location location, DiskStat stat, Sighting sighting)
     {
         var isDirectory = stat.Kind == EntryKind.Directory;
         var isMount = isDirectory && (stat.IsMountRoot || stat.Device != DiskStat.Of(location.Directory).Device);
-        if (old is { IsMount: true } && isDirectory && !isMount)
-            return MarkUnknown(path, SyncProblems.Unmounted);
+        if (old is { IsMount: true } && isDirectory && !isMount && !WasCopiedTo(path, isMount))
+            return MarkWrongMount(old, SyncProblems.Unmounted);
         if (isDirectory && !location.Allows(Location.Read | Location.Search))
             throw LinuxError.Last("open");
         replica.Filter.Observe(path, stat);
         var mountId = isMount ? IdentifyMount(location, stat) : 0;
-        if (
-            isMount
-            && old is { Entry.Kind: EntryKind.Directory }
-            && old.MountId != mountId
-            && !LiveRowsBeneath(path).All(Exists)
-        )
-            return MarkUnknown(path, old.IsMount ? SyncProblems.MountReplaced : SyncProblems.MountedOver);
+        if (isDirectory && old is { Entry.Kind: EntryKind.Directory } && old.MountId != mountId)
+        {
+            if (isMount && !WasCopiedTo(path, isMount))
+                return MarkWrongMount(old, old.IsMount ? SyncProblems.MountReplaced : SyncProblems.MountedOver);
+            index.ForgetExcludedRows(path);
+        }
 
         // An unknown path is known again only once it can be read.
         if (old?.Unknown is not null && isDirectory && !TreeWalker.HasValidNames(path, location))

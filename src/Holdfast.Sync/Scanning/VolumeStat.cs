@@ -24,6 +24,9 @@ internal readonly record struct VolumeStat(uint Type, long TotalBytes, long Free
     /// </summary>
     public bool IsNative => Type is Ext4 or Xfs or Btrfs or Tmpfs or Zfs or F2fs or Overlay;
 
+    /// <summary>Gets whether it is native and outlasts a reboot or a container.</summary>
+    public bool IsLocalDisk => IsNative && Type is not (Tmpfs or Overlay);
+
     /// <summary>Gets whether different names are different files, unless a directory has the casefold flag.</summary>
     public bool IsCaseSensitive => IsNative && Type != Zfs;
 

@@ -44,10 +44,16 @@ internal sealed class BrakeCheck(
                 ends.Right.UpdateStateAsync(cancellationToken)
             );
 
+        var isUnrelated =
+            Sides.Both.Any(side => MayBeUnrelated(side) && !context.Holds.IsConfirmed(ReplacementOf(side)))
+            && await RootComparison.AreUnrelatedAsync(ends, cancellationToken);
+
         if (route.Decisions is var decisions && decisions != _decisions)
             (_decisions, _heldWith) = (decisions, default);
         var isHeld =
-            Sides.Both.Any(target => Holds(plan, target, generation)) || !context.Holds.TryRelease(route, generation);
+            Sides.Both.Any(target => HoldsReplacedRoot(plan, target, isUnrelated, generation))
+            || Sides.Both.Any(target => HoldsLosses(plan, target, generation))
+            || !context.Holds.TryRelease(route, generation);
         if (!isHeld)
             (_roots, _looksUnmounted, _heldWith) = (default, default, default);
 
@@ -76,43 +82,85 @@ internal sealed class BrakeCheck(
             ? Losses.OverLimit
             : _heldWith[side];
 
-    private bool Holds(List<PlanItem> plan, Side target, int generation)
+    private static Losses LossesOf(List<PlanItem> plan, Side target) =>
+        plan.Where(item => item.Target == target).Aggregate(default(Losses), (losses, item) => losses.Add(item.Loss));
+
+    // A one-way source is often created afresh with other files. A mirror judges it by what it would delete, and the
+    // other rules ask only if it is on another disk or path.
+    private bool MayBeUnrelated(Side side) =>
+        _roots[side] != RootChange.None
+        && !cursors.KnowsPeer(side)
+        && ends[side].Slot.Rebuilt?.Lineage.SequenceEqual(ends[side].Description.Lineage) != true
+        && (
+            side == Side.Right
+            || context.Options.Rule == SyncRule.MultiWay
+            || (context.Options.Rule != SyncRule.Mirror && cursors.HasMoved(side))
+        );
+
+    private ulong ReplacementOf(Side side) => Digest.Of($"root {ends[side].Info.Replica}");
+
+    private Losses RecentLosses(Side target) =>
+        _heldWith[target].Total > 0 ? _heldWith[target] : ends[target].Slot.Losses.Read();
+
+    private bool HoldsReplacedRoot(List<PlanItem> plan, Side target, bool isUnrelated, int generation)
     {
-        var (source, destination) = (ends[target.Other()], ends[target]);
-        var items = plan.FindAll(item => item.Target == target && item.Loss != Loss.None);
-        var planned = items.Aggregate(default(Losses), (losses, item) => losses.Add(item.Loss));
+        var replaced = target.Other();
+        if (_roots[replaced] == RootChange.None || context.Holds.IsConfirmed(ReplacementOf(replaced)))
+            return false;
 
         // A new index has no tombstones, so only a mirror derives deletions from one.
-        var replacement = _roots[target.Other()] == RootChange.None ? 0 : Digest.Of($"root {source.Info.Replica}");
-        var isSuspect =
-            _looksUnmounted[target.Other()]
-            || (
-                context.Options.Rule == SyncRule.Mirror
-                && Brake.DistrustsNewSource(context.Options.Brake, planned, destination.State.Files)
-            );
-        var recent = _heldWith[target].Total > 0 ? _heldWith[target] : destination.Slot.Losses.Read();
-        var reason =
-            replacement != 0 && isSuspect && !context.Holds.IsConfirmed(replacement)
-                ? HoldReason.ReplacedRoot
-                : Brake.Check(context.Options.Brake, planned, recent, destination.State.Files, source.State.Files);
-        if (reason is null)
+        isUnrelated &= MayBeUnrelated(replaced);
+        var lacksFiles =
+            context.Options.Rule == SyncRule.Mirror
+            && Brake.DistrustsNewSource(context.Options.Brake, LossesOf(plan, target), ends[target].State.Files);
+        if (!_looksUnmounted[replaced] && !isUnrelated && !lacksFiles)
+            return false;
+
+        // No cursor is saved under this hold, so one confirmation has to cover the plan in both directions.
+        var items = plan.FindAll(item => item.Loss != Loss.None);
+        var changes = items.Select(item => item.Fingerprint).ToHashSet();
+        changes.UnionWith(Sides.Both.Where(side => _roots[side] != RootChange.None).Select(ReplacementOf));
+        var hold = Describe(HoldReason.ReplacedRoot, items, target, changes) with
+        {
+            IsUnrelated = isUnrelated,
+            SourceLosses = LossesOf(plan, replaced).Total,
+        };
+        context.Holds.Hold(route, hold, changes, [], generation);
+        return true;
+    }
+
+    private bool HoldsLosses(List<PlanItem> plan, Side target, int generation)
+    {
+        var items = plan.FindAll(item => item.Target == target && item.Loss != Loss.None);
+        var (planned, recent) = (LossesOf(items, target), RecentLosses(target));
+        var (files, sourceFiles) = (ends[target].State.Files, ends[target.Other()].State.Files);
+        if (Brake.Check(context.Options.Brake, planned, recent, files, sourceFiles) is not { } reason)
             return false;
 
         _heldWith = _heldWith.With(target, recent);
         var changes = items.Select(item => item.Fingerprint).ToHashSet();
-        if (reason == HoldReason.ReplacedRoot)
-            changes.Add(replacement);
-        var hold = new SyncHold
+        var deletions = items
+            .Where(item => (item.MovedFrom ?? item).Verdict == Verdict.Delete || item.Loss == Loss.Reverted)
+            .Select(item => item.Fingerprint);
+        context.Holds.Hold(route, Describe(reason, items, target, changes), changes, deletions, generation);
+        return true;
+    }
+
+    private SyncHold Describe(HoldReason reason, List<PlanItem> items, Side target, HashSet<ulong> changes)
+    {
+        var (planned, recent) = (LossesOf(items, target), RecentLosses(target));
+        return new()
         {
             Id = HoldRegistry.IdOf(changes),
-            Reason = reason.Value,
-            Source = source.Name,
-            Destination = destination.Name,
+            Reason = reason,
+            Source = ends[target.Other()].Name,
+            Destination = ends[target].Name,
             Deletions = planned.Deleted + planned.Emptied,
             Overwrites = planned.Overwritten,
+            Reverted = planned.Reverted,
             EarlierLosses = recent == Losses.OverLimit ? 0 : recent.Total,
             FollowsRejection = recent == Losses.OverLimit,
-            Files = destination.State.Files,
+            Files = ends[target].State.Files,
             Examples =
             [
                 .. items
@@ -122,10 +170,5 @@ internal sealed class BrakeCheck(
             ],
             Since = context.Options.Time.GetUtcNow(),
         };
-        var deletions = items
-            .Where(item => (item.MovedFrom ?? item).Verdict == Verdict.Delete)
-            .Select(item => item.Fingerprint);
-        context.Holds.Hold(route, hold, changes, deletions, generation);
-        return true;
     }
 }

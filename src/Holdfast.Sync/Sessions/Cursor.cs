@@ -29,6 +29,9 @@ internal sealed record Cursor(
 
     public Losses PeerLosses { get; init; }
 
+    /// <summary>Gets a digest of the peer's path and file system; 0 if it was not recorded.</summary>
+    public ulong PeerPlace { get; init; }
+
     /// <summary>Returns null for anything unreadable, which only costs a full comparison.</summary>
     public static Cursor? Decode(ReadOnlyMemory<byte> bytes)
     {
@@ -61,11 +64,17 @@ internal sealed record Cursor(
                 pending.Add(path);
             }
 
-            return cursor with
-            {
-                OwnLosses = ReadLosses(reader),
-                PeerLosses = ReadLosses(reader),
-            };
+            cursor = cursor with { OwnLosses = ReadLosses(reader), PeerLosses = ReadLosses(reader) };
+
+            // Release 448f6733 neither writes nor reads the remaining fields.
+            return reader.BaseStream.Position == reader.BaseStream.Length
+                ? cursor
+                : cursor with
+                {
+                    OwnLosses = cursor.OwnLosses with { Reverted = reader.ReadUInt32() },
+                    PeerLosses = cursor.PeerLosses with { Reverted = reader.ReadUInt32() },
+                    PeerPlace = reader.ReadUInt64(),
+                };
         }
         catch (Exception exception) when (exception is IOException or FormatException)
         {
@@ -95,6 +104,9 @@ internal sealed record Cursor(
 
         Write(writer, OwnLosses);
         Write(writer, PeerLosses);
+        writer.Write(uint.CreateSaturating(OwnLosses.Reverted));
+        writer.Write(uint.CreateSaturating(PeerLosses.Reverted));
+        writer.Write(PeerPlace);
         return stream.ToArray();
     }
 

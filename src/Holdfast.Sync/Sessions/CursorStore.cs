@@ -85,6 +85,13 @@ internal sealed class CursorStore
         return new(context, ends, new(Cursor.Decode(stored[0]), Cursor.Decode(stored[1])));
     }
 
+    /// <summary>Whether a side has synced with the other one's index before, as a disk that is rotated has.</summary>
+    public bool KnowsPeer(Side side) => _loaded[side]?.Peer == _ends[side.Other()].Info.Replica;
+
+    /// <summary>Whether a side has another path or disk than the other one remembers.</summary>
+    public bool HasMoved(Side side) =>
+        _loaded[side.Other()] is { PeerPlace: not 0 and var place } && place != PlaceOf(_ends[side]);
+
     public async Task SaveAsync(
         Pair<long> position,
         IReadOnlyList<SyncPath> pending,
@@ -122,6 +129,7 @@ internal sealed class CursorStore
             {
                 OwnLosses = losses[side],
                 PeerLosses = losses[side.Other()],
+                PeerPlace = PlaceOf(peer),
             };
             return own.Endpoint.WriteCursorAsync(KeyOf(_context, peer), cursor.Encode(), cancellationToken);
         }
@@ -129,7 +137,11 @@ internal sealed class CursorStore
 
     // The only peer needs no name, which differs with the machine that a command is run from.
     private static string KeyOf(SessionContext context, Connection peer) =>
-        context.Options.Endpoints.Count == 2 ? OnlyPeer : $"peer:{peer.Name}";
+        peer.Slot.Membership is { } membership ? $"member:{membership}"
+        : context.Options.Endpoints.Count == 2 ? OnlyPeer
+        : $"peer:{peer.Name}";
+
+    private static ulong PlaceOf(Connection end) => Digest.Of($"{end.Description.DiskId} {end.Description.Root}");
 
     private Cursor? Matching(Side side) =>
         _loaded[side] is { } cursor

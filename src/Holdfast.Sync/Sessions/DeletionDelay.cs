@@ -1,8 +1,12 @@
 using Holdfast.Sync.Model;
+using Holdfast.Sync.Reconciling;
 
 namespace Holdfast.Sync.Sessions;
 
-/// <summary>Postpones a monitor's deletions while more keep coming, so that the brake sees them together.</summary>
+/// <summary>
+/// Postpones a monitor's deletions while more keep coming, so that the brake sees them together. A return to an earlier
+/// version is treated as the deletion of the newer one.
+/// </summary>
 internal sealed class DeletionDelay(SessionContext context)
 {
     private const int MaxDelays = 15;
@@ -37,5 +41,5 @@ internal sealed class DeletionDelay(SessionContext context)
 
     // A later plan would not know that the symlink was renamed.
     private static bool IsDeletion(PlanItem item) =>
-        item is { Phase: Phase.Delete or Phase.ReplaceDirectory, IsRenamedSymlink: false };
+        item is { Phase: Phase.Delete or Phase.ReplaceDirectory, IsRenamedSymlink: false } or { Loss: Loss.Reverted };
 }

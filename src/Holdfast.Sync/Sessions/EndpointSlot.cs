@@ -19,6 +19,8 @@ internal sealed class EndpointSlot(SessionContext context, SessionEndpoint endpo
 
     public string Name => endpoint.Name;
 
+    public string? Membership => endpoint.Membership;
+
     public int Index => index;
 
     public Connection? Current => _current;
@@ -32,6 +34,9 @@ internal sealed class EndpointSlot(SessionContext context, SessionEndpoint endpo
 
     /// <summary>Gets when it last stopped being usable.</summary>
     public TimeSpan DownSince { get; private set; }
+
+    /// <summary>Gets or sets the root whose index this session has rebuilt, and which it therefore knows.</summary>
+    public EndpointDescription? Rebuilt { get; set; }
 
     public LossWindow Losses { get; } = new(context);
 

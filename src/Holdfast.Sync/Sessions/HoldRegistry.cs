@@ -31,7 +31,7 @@ internal sealed class HoldRegistry(SessionContext context)
             return _holds.GetValueOrDefault(route)?.Hold;
     }
 
-    /// <param name="deletions">The changes that are deletions.</param>
+    /// <param name="deletions">The changes that are deletions, or returns to earlier versions.</param>
     /// <param name="generation">The generation before the plan was made. A plan that missed a decision is not shown.</param>
     public void Hold(Route route, SyncHold hold, HashSet<ulong> changes, IEnumerable<ulong> deletions, int generation)
     {

@@ -24,14 +24,14 @@ internal sealed class LossWindow(SessionContext context)
     public void Add(Loss loss, bool isYoung)
     {
         // A file that is still being written is overwritten many times, and loses nothing.
-        if (isYoung && loss != Loss.Deleted)
+        if (isYoung && loss is not (Loss.Deleted or Loss.Reverted))
             return;
         lock (_gate)
         {
             if (_losses.Total == 0)
                 _start = context.Now;
             _losses = _losses.Add(loss);
-            _youngDeletions += isYoung ? 1 : 0;
+            _youngDeletions += isYoung && loss == Loss.Deleted ? 1 : 0;
         }
     }
 

@@ -49,7 +49,8 @@ internal sealed class PathComparer(SyncOptions options, Pair<Connection> ends)
                 pair,
                 verdict is { } given
                     ? new(given)
-                    : Reconciler.Decide(options.Rule, pair, candidates[i].Veto, oneWayEnds, lacksOwners)
+                    : Reconciler.Decide(options.Rule, pair, candidates[i].Veto, oneWayEnds, lacksOwners),
+                options.Rule == SyncRule.MultiWay ? null : ends.Right.Info.Replica
             );
         }
 

@@ -23,7 +23,8 @@ internal enum Phase : byte
 }
 
 /// <summary>Both sides' entries for a path, and the decision about them.</summary>
-internal sealed record Comparison(Pair<SyncEntry> Entries, Decision Decision)
+/// <param name="Destination">The replica of the destination, under a one-way rule.</param>
+internal sealed record Comparison(Pair<SyncEntry> Entries, Decision Decision, ReplicaId? Destination)
 {
     public SyncEntry Current => Entries[Decision.Target];
 
@@ -39,9 +40,17 @@ internal sealed record Comparison(Pair<SyncEntry> Entries, Decision Decision)
             (Verdict.Delete or Verdict.Put, EntryKind.Directory) => Loss.Directory,
             (Verdict.Delete, _) => Loss.Deleted,
             (Verdict.Put, _) when Current.Size > 0 && Reconciler.HaveSameContent(Incoming, Current) != true =>
-                Incoming.Size == 0 ? Loss.Emptied : Loss.Overwritten,
+                Incoming.Size == 0 ? Loss.Emptied
+                : Reconciler.IsEarlierVersion(Incoming, Current) && !RepairsDestination ? Loss.Reverted
+                : Loss.Overwritten,
             _ => Loss.None,
         };
+
+    // A one-way rule is meant to overwrite what was written at its destination, however new that is.
+    private bool RepairsDestination =>
+        Destination is { } replica
+        && Current.Version.CounterOf(replica) > 0
+        && !Incoming.Version.Includes(Current.Version);
 
     /// <summary>Narrows what arrives. That is a new change, which then returns to the other side.</summary>
     public Comparison LimitedTo(EntryMetadata? limit)

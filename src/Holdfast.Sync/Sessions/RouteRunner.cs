@@ -78,7 +78,15 @@ internal sealed class RouteRunner(SessionContext context, Route route)
         await ends.Left.OpenAsync(RequestFor(Side.Left, ends), cancellationToken);
         await ends.Right.OpenAsync(RequestFor(Side.Right, ends), cancellationToken);
         if (ends.Left.Info.Replica == ends.Right.Info.Replica)
-            throw SyncErrors.Overlap(ends.Left.Name, ends.Right.Name);
+        {
+            // Through a share, it may be one directory. On local disks, the overlap check has ruled that out.
+            if (ends.Left.Description.DiskId == 0 || ends.Right.Description.DiskId == 0)
+                throw SyncErrors.Overlap(ends.Left.Name, ends.Right.Name);
+            context.Log.Warn(ends.Right.Name, SyncPath.Root, SessionProblems.Cloned(ends.Left.Name));
+            if (context.Mode != SessionMode.Preview)
+                await RebuildIndexAsync(ends.Right, cancellationToken);
+        }
+
         await context.Changed.WaitUntilAsync(() => ends.Left.IsScanned && ends.Right.IsScanned, cancellationToken);
 
         // The states must be at least as new as the cursors, or they would look rolled back.
@@ -91,9 +99,7 @@ internal sealed class RouteRunner(SessionContext context, Route route)
         {
             // It would give out counters a second time, and its new edits would pass for old ones.
             context.Log.Warn(ends[side].Name, SyncPath.Root, SessionProblems.RolledBack);
-            await ends[side].Endpoint.ResetIndexAsync(cancellationToken);
-            ends[side].Drop(null);
-            await context.Changed.WaitUntilAsync(() => false, cancellationToken);
+            await RebuildIndexAsync(ends[side], cancellationToken);
         }
 
         if (cursors.RolledBack is { } behind)
@@ -111,6 +117,16 @@ internal sealed class RouteRunner(SessionContext context, Route route)
         {
             link?.Dispose();
         }
+    }
+
+    // Ends with the cancellation of the link. The next one has a new connection.
+    private async Task RebuildIndexAsync(Connection end, CancellationToken cancellationToken)
+    {
+        await context.Changed.WaitUntilAsync(() => end.IsScanned, cancellationToken);
+        await end.Endpoint.ResetIndexAsync(cancellationToken);
+        end.Slot.Rebuilt = end.Description;
+        end.Drop(null);
+        await context.Changed.WaitUntilAsync(() => false, cancellationToken);
     }
 
     private OpenRequest RequestFor(Side side, Pair<Connection> ends)

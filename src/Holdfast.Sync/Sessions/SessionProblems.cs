@@ -92,6 +92,12 @@ internal static class SessionProblems
         );
     }
 
+    public static SyncProblem Cloned(string original) =>
+        new(
+            "sync.index-rebuilt",
+            $"Its disk is a clone of the disk of {original}, so a run rebuilds its index and compares all files again."
+        );
+
     public static SyncProblem NoHistory(int conflicts) =>
         new(
             "sync.no-history",

@@ -22,6 +22,15 @@ public sealed record SyncHold
 
     public required long Overwrites { get; init; }
 
+    /// <summary>Gets how many of the overwritten files would return to earlier versions.</summary>
+    public long Reverted { get; init; }
+
+    /// <summary>Gets whether a replaced root has data that is unrelated to the other endpoint's.</summary>
+    public bool IsUnrelated { get; init; }
+
+    /// <summary>Gets how many files would be deleted or overwritten in a replaced root itself.</summary>
+    public long SourceLosses { get; init; }
+
     /// <summary>Gets how many files the destination lost shortly before. They count against the limits too.</summary>
     public long EarlierLosses { get; init; }
 
@@ -42,19 +51,34 @@ public sealed record SyncHold
         {
             HoldReason.EmptySource =>
                 $"{Source} is empty, so the sync would delete {Deletions} of {Plural.Of(Files, "file")} in {Destination}.",
-            HoldReason.ReplacedRoot =>
-                $"{Source} is not the folder that was last synced with {Destination}; its disk may be unmounted or replaced."
-                    + (
-                        Deletions > 0
-                            ? $" The sync would delete {Deletions} of {Plural.Of(Files, "file")} in {Destination}."
-                            : ""
-                    ),
+            HoldReason.ReplacedRoot => $"{Source} is not the folder that was last synced with {Destination}; "
+                + (
+                    IsUnrelated
+                        ? "it has unrelated files, so its disk or path may be wrong. No undo separates mixed folders."
+                        : "its disk may be unmounted or replaced."
+                )
+                + ReplacedRootLosses,
+            HoldReason.Rollback =>
+                $"{Source} seems to have been restored from a backup. The sync would return {Reverted} of "
+                    + $"{Plural.Of(Files, "file")} in {Destination} to earlier versions"
+                    + (Overwrites > Reverted ? $", overwrite {Overwrites - Reverted} more" : "")
+                    + (Deletions > 0 ? $", and delete {Deletions}." : ".")
+                    + History,
             _ when Overwrites == 0 =>
                 $"The sync would delete or empty {Deletions} of {Plural.Of(Files, "file")} in {Destination}." + History,
             _ =>
                 $"The sync would overwrite {Overwrites} and delete {Deletions} of {Plural.Of(Files, "file")} in {Destination}."
                     + History,
         };
+
+    private string ReplacedRootLosses =>
+        (Deletions > 0 ? $" The sync would delete {Deletions} of {Plural.Of(Files, "file")} in {Destination}." : "")
+        + (Overwrites > 0 ? $" The sync would overwrite {Plural.Of(Overwrites, "file")} in {Destination}." : "")
+        + (
+            SourceLosses > 0
+                ? $" The sync would delete or overwrite {Plural.Of(SourceLosses, "file")} in {Source}."
+                : ""
+        );
 
     private string History =>
         FollowsRejection ? " It was interrupted while it undid rejected changes."

@@ -9,7 +9,11 @@ namespace Holdfast.Sync.Sessions;
 /// <param name="ConnectAsync">
 /// Makes a new, unopened connection, which the session disposes. The message of its exception is the wait reason.
 /// </param>
-public sealed record SessionEndpoint(string Name, Func<CancellationToken, Task<ISyncEndpoint>> ConnectAsync);
+public sealed record SessionEndpoint(string Name, Func<CancellationToken, Task<ISyncEndpoint>> ConnectAsync)
+{
+    /// <summary>Gets the ID under which its peers remember it, if any. With a new ID, it is a stranger.</summary>
+    public string? Membership { get; init; }
+}
 
 /// <summary>What a <see cref="SyncSession"/> does.</summary>
 public sealed record SyncOptions

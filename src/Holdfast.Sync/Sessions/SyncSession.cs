@@ -61,7 +61,14 @@ public sealed class SyncSession
     {
         var roots = new[] { a, b }.Select(end => $"{end.MachineId}\0{end.Root}\0").Order(StringComparer.Ordinal);
         var derived = Digest.Of(string.Concat(roots)).ToString("x16", CultureInfo.InvariantCulture);
-        var shared = a.Histories.Intersect(b.Histories).Order(StringComparer.Ordinal).ToList();
+
+        // Clones of a disk have the same side of its histories, which are with other folders.
+        var cloned = a.Histories.Zip(a.HistoryReplicas).Intersect(b.Histories.Zip(b.HistoryReplicas));
+        var shared = a
+            .Histories.Intersect(b.Histories)
+            .Except(cloned.Select(history => history.First))
+            .Order(StringComparer.Ordinal)
+            .ToList();
         return shared.Count == 0 || shared.Contains(derived) ? derived : shared[0];
     }
 

@@ -32,15 +32,17 @@ internal sealed class VersionKeeper(TreeRoot root, int days, TimeProvider time, 
         _growing.TryGetValue(path, out var keptAt) && time.GetUtcNow() - keptAt < TimeSpan.FromHours(1);
 
     /// <summary>Makes this the tree's last run. Call it before each change, because syncs may share a tree.</summary>
+    /// <param name="burstStart">When the current burst of a watch began.</param>
     /// <exception cref="LinuxError">An earlier run's mark cannot be removed, so an undo would pick that run.</exception>
-    public void MarkRun()
+    public void MarkRun(DateTimeOffset? burstStart)
     {
-        if (IsMarked())
+        var mark = new LastRun(run, burstStart);
+        if (IsMarked(mark))
             return;
         UndoMarks.RemoveLastRun(root);
         try
         {
-            UndoMarks.WriteLastRun(root, run);
+            UndoMarks.WriteLastRun(root, mark);
         }
         catch (LinuxError)
         {
@@ -109,11 +111,11 @@ internal sealed class VersionKeeper(TreeRoot root, int days, TimeProvider time, 
             : null;
     }
 
-    private bool IsMarked()
+    private bool IsMarked(LastRun mark)
     {
         try
         {
-            return UndoMarks.ReadLastRun(root) == run;
+            return UndoMarks.ReadLastRun(root) == mark;
         }
         catch (LinuxError)
         {

@@ -20,15 +20,17 @@ internal sealed class VersionListing(TreeRoot root, VersionQuery query)
     /// <summary>Returns the newest first.</summary>
     public static VersionPage Read(TreeRoot root, VersionQuery query, CancellationToken cancellationToken)
     {
-        var listing = new VersionListing(root, query);
         var lastRun = query.LastRun ? UndoMarks.ReadLastRun(root) : null;
+        if (lastRun?.BurstStart is { } start && !(query.Since > start))
+            query = query with { Since = start };
+        var listing = new VersionListing(root, query);
         using var store = OwnDirectory.TryOpen(root.Directory, VersionStore.PathOf(SyncPath.Root));
         foreach (var bucket in store is null ? [] : DirectoryListing.Read(store))
         {
             cancellationToken.ThrowIfCancellationRequested();
             if (VersionStore.ParseBucket(bucket) is not { } parsed || parsed.End < query.Since)
                 continue;
-            if (query.LastRun && new VersionSlot(bucket, 0).Run != lastRun)
+            if (query.LastRun && new VersionSlot(bucket, 0).Run != lastRun?.Run)
                 continue;
             using var home = OwnDirectory.TryOpen(store!, bucket);
             if (home is not null)

@@ -154,6 +154,10 @@ internal sealed class SnapshotRestore(
             OnAction = options.DryRun is null ? options.OnAction : Preview,
             Overwrite = options.Overwrite,
         };
+        var syncs = await SyncsInTarget.FindAsync(source, request, cancellationToken);
+        foreach (var warning in syncs.Warnings)
+            report.Warn(warning);
+        request = request with { Selection = request.Selection with { Untouched = syncs.StateInUse } };
         options.ConfirmDelete?.Invoke();
         if (request.DeleteIn is { Paths.Count: 0 })
             report.Warn("--delete has no effect: no directory here was backed up as a whole.");
@@ -181,6 +185,7 @@ internal sealed class SnapshotRestore(
                 : null;
         var targetWarnings = targetCheck.Warnings();
         targetWarnings.ForEach(report.Warn);
+        targetWarnings.AddRange(syncs.Warnings);
         var elapsed = time.GetElapsedTime(started);
         return new(
             [.. Summarize(request, result, elapsed)],
@@ -213,8 +218,13 @@ internal sealed class SnapshotRestore(
                     $"The restore had {(result.Failures == 1 ? "1 error" : $"{result.Failures} errors")}.",
                     NameText.ForPeople(
                         $"First error: {firstIssue!.Path}: {firstIssue.Message.TrimEnd('.')}. "
-                            + "Other files are not affected. If the vault is damaged, heal it: 'holdfast vault repair "
-                            + "--read-data --from VAULT'."
+                            + "Other files are not affected."
+                            + (
+                                result.Failures > result.TargetFailures
+                                    ? " If the vault is damaged, heal it: "
+                                        + "'holdfast vault repair --read-data --from VAULT'."
+                                    : ""
+                            )
                     )
                 )
         );

@@ -1,10 +1,16 @@
 using Holdfast.Contracts.Formatting;
+using Holdfast.Sync.Sessions;
 
 namespace Holdfast.Cli.Syncs;
 
 /// <summary>The errors with which sync commands end after they have listed the problems of single paths.</summary>
 internal static class SyncOutcomes
 {
+    /// <summary>How to refuse a rollback outside a cluster, where no plan can be rejected.</summary>
+    public static string KeepNewerFiles(SyncHold hold) =>
+        $"To keep the newer files, copy them back: run 'holdfast sync run' from {hold.Destination} to {hold.Source} "
+        + "without --two-way or --delete.";
+
     public static void RequireSynced(long failed, bool dryRun)
     {
         if (failed == 0)

@@ -5,6 +5,7 @@ using Holdfast.Contracts.Formatting;
 using Holdfast.Protection.Databases;
 using Holdfast.Protection.Reporting;
 using Holdfast.Sync.Model;
+using Holdfast.Sync.Reconciling;
 using Holdfast.Sync.Remote;
 using Holdfast.Sync.Sessions;
 using Holdfast.Workers.Syncs;
@@ -109,7 +110,12 @@ internal sealed class SyncOutput(Invocation run, SyncRunRequest request)
         {
             SyncState.Idle => "Watching for changes.",
             SyncState.Paused =>
-                $"Paused: {line.Reason} If this is intended, restart with {SyncRunOptions.AllowMassChange}.",
+                $"Paused: {line.Reason} If this is intended, restart with {SyncRunOptions.AllowMassChange}."
+                    + (
+                        status.Hold is { Reason: HoldReason.Rollback } hold
+                            ? $" Stop this watch first in either case. {SyncOutcomes.KeepNewerFiles(hold)}"
+                            : ""
+                    ),
             _ => line.Reason!,
         };
         _display.Line(() => run.Report.Result(line, SyncLines.Default.SyncStateLine, _ => run.Report.Line(text)));

@@ -106,11 +106,14 @@ internal static class SyncRunCommand
                 "sync.mass-change",
                 held.Message,
                 $"Review the changes with --dry-run. If they are intended, add {SyncRunOptions.AllowMassChange}."
-                    + (
-                        held.Hold.Reason is HoldReason.MassDeletion or HoldReason.MassOverwrite
-                            ? " In a script, raise --max-deletions and --max-percent instead."
-                            : ""
-                    )
+                    + held.Hold.Reason switch
+                    {
+                        HoldReason.MassDeletion or HoldReason.MassOverwrite =>
+                            " In a script, raise --max-deletions and --max-percent instead.",
+                        HoldReason.ReplacedRoot => " Otherwise mount the right disk, or correct the path.",
+                        HoldReason.Rollback => $" {SyncOutcomes.KeepNewerFiles(held.Hold)}",
+                        _ => "",
+                    }
             );
         }
 

@@ -87,7 +87,9 @@ internal sealed class SyncRunOptions
     };
     private readonly Option<int?> _maxPercent = new("--max-percent")
     {
-        Description = "Hold a run that would delete or overwrite a larger share of the files. The default is 50.",
+        Description =
+            "Hold a run that would delete or overwrite a larger share of the files. The default is 50. "
+            + "With 100, files may also return to earlier versions.",
         HelpName = "N",
     };
     private readonly RsyncOptions _rsync = new();

@@ -29,7 +29,7 @@ internal sealed class SyncUndoCommand
     };
     private readonly Option<bool> _last = new("--last")
     {
-        Description = "Restore what the last run that changed FOLDER overwrote or deleted.",
+        Description = "Restore what the last run, or a watch's last burst of changes, overwrote or deleted in FOLDER.",
     };
     private readonly Option<string?> _since = Arguments.Text(
         "--since",

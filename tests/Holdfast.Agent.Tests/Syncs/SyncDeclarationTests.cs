@@ -135,6 +135,7 @@ public sealed class SyncDeclarationTests
                 "already a role"
             );
             await RefusedAsync(() => ApplyAsync("{ kind: Job, name: j, run: sync }"), "kind: Sync");
+            await SetFormatAsync(SyncEndpointSpec.MembershipFormat);
             var offDisk = await declaring.ApplyAsync($"{Sync}{{ role: files, path: /y }}", dryRun: true, default);
             Assert.Contains("not on a disk", Assert.Single(offDisk.Warnings!), StringComparison.Ordinal);
             Assert.Empty(cluster.View().Syncs());

@@ -17,6 +17,8 @@ internal sealed class TestTree(string name, string root, string cache)
 
     public IReadOnlyList<string> Excludes { get; set; } = [];
 
+    public EndpointMembership? Membership { get; set; }
+
     /// <summary>Gets or sets whether connecting fails, as during a partition.</summary>
     public bool IsOffline { get; set; }
 
@@ -26,7 +28,10 @@ internal sealed class TestTree(string name, string root, string cache)
     public SessionEndpoint Endpoint =>
         new(name, _ =>
             IsOffline ? throw SyncErrors.RootUnavailable(name, "it is offline") : Task.FromResult(Wrap(Connect()))
-        );
+        )
+        {
+            Membership = Membership is { Id: [_, ..] id } ? id : null,
+        };
 
     /// <summary>Gets the full path of something in the tree.</summary>
     public string this[string path] => Path.Combine(root, path);
@@ -37,6 +42,7 @@ internal sealed class TestTree(string name, string root, string cache)
             {
                 Root = root,
                 Excludes = Excludes,
+                Membership = Membership,
                 CacheDirectory = cache,
             }
         );
@@ -55,6 +61,17 @@ internal sealed class TestTree(string name, string root, string cache)
         if (!wasOpen)
             SpinWait.SpinUntil(() => !HasWriters(file), TimeSpan.FromSeconds(10));
     }
+
+    /// <summary>Writes the files <c>prefix0</c> and following. Each has the text and its own number.</summary>
+    public void WriteMany(string prefix, int count, string text)
+    {
+        for (var i = 0; i < count; i++)
+            Write($"{prefix}{i}", $"{text} {i}");
+    }
+
+    /// <summary>Counts the files in the top directory that start with a text.</summary>
+    public int Count(string text) =>
+        Directory.GetFiles(root).Count(file => File.ReadAllText(file).StartsWith(text, StringComparison.Ordinal));
 
     /// <summary>Writes incompressible bytes that depend only on the seed.</summary>
     public void WriteRandom(string path, int length, int seed)

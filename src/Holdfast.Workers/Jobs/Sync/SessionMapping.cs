@@ -20,7 +20,10 @@ internal static class SessionMapping
             [
                 .. config.Spec.Endpoints.Select(endpoint => new SessionEndpoint(endpoint.Name, cancellationToken =>
                     connect(endpoint.Name, cancellationToken)
-                )),
+                )
+                {
+                    Membership = endpoint.Membership,
+                }),
             ],
             Rule = config.Spec.Mode switch
             {

@@ -97,7 +97,7 @@ internal sealed record VersionSelection
     {
         var cause =
             problems is [var first, ..] ? first.Message
-            : LastRun ? "The last run that changed files there kept none, or they were already restored."
+            : LastRun ? "The last run or burst of changes there kept none, or they were already restored."
             : Since is not null ? "None was kept since that time, or they were already restored."
             : "Paths are relative to the top directory of the sync.";
         return new(

@@ -13,7 +13,7 @@ internal static class SyncBrakeCommands
     public static Verb Confirm() =>
         Decide(
             "confirm",
-            "Apply the mass deletion or overwrite that a cluster sync's brake holds.",
+            "Apply the mass deletion, overwrite or rollback that a cluster sync's brake holds.",
             "Apply these changes?",
             _ => true,
             () => SyncApi.Confirm

@@ -1,0 +1,54 @@
+using Holdfast.Cluster.Roles;
+using Holdfast.Cluster.Syncs;
+
+namespace Holdfast.Agent.Syncs;
+
+/// <summary>Gives each endpoint that joins a sync a new membership, and carries the others over (ADR 171).</summary>
+internal static class SyncMemberships
+{
+    /// <param name="stored">The role of that name in the store, if there is one.</param>
+    /// <param name="format">The cluster's record format.</param>
+    public static RoleSpec Assign(RoleSpec? stored, RoleSpec declared, int format)
+    {
+        if (declared.Sync is not { } sync || format < SyncEndpointSpec.MembershipFormat)
+            return declared;
+        var endpoints = sync.Endpoints.Select(endpoint =>
+            Find(stored, endpoint) is { } known
+                ? endpoint with
+                {
+                    Membership = known.Membership,
+                    Moves = known.Moves + (PlaceOf(known) == PlaceOf(endpoint) ? 0 : 1),
+                }
+                : endpoint with
+                {
+                    Membership = Guid.NewGuid().ToString("N"),
+                }
+        );
+        return declared with { Sync = sync with { Endpoints = [.. endpoints] } };
+    }
+
+    /// <summary>Warns of endpoints that join or move while the cluster's format cannot record it.</summary>
+    public static IEnumerable<string> Warnings(RoleSpec? stored, RoleSpec declared, int format)
+    {
+        if (declared.Sync is not { Mode: SyncMode.MultiWay } sync || format >= SyncEndpointSpec.MembershipFormat)
+            yield break;
+        var joining = sync
+            .Endpoints.Where(one => Find(stored, one) is not { } known || PlaceOf(known) != PlaceOf(one))
+            .Select(one => one.Name)
+            .ToList();
+        if (joining.Count > 0)
+        {
+            yield return $"Sync {declared.Name} uses any history that an earlier sync of this name left at "
+                + $"{string.Join(", ", joining)}, so files that were deleted there since are deleted everywhere. "
+                + "To get a first run instead, run 'holdfast cluster upgrade --finish' before you add endpoints.";
+        }
+    }
+
+    private static SyncEndpointSpec? Find(RoleSpec? stored, SyncEndpointSpec endpoint) =>
+        stored is { Deleting: false, Sync: { } sync }
+            ? sync.Endpoints.FirstOrDefault(known => known.Name == endpoint.Name)
+            : null;
+
+    private static (string Path, string? Node, string? Role) PlaceOf(SyncEndpointSpec endpoint) =>
+        (endpoint.Path, endpoint.Node?.Value, endpoint.Role?.Value);
+}
