@@ -16,7 +16,7 @@ internal static class SyncProblems
         new(
             "sync.unmounted",
             "The file system that was mounted here is gone. Mount it again, or copy all its files here. To accept the "
-                + "directory as it is, move it out of the folder, sync, and move it back. "
+                + "directory as it is, rename it, sync, and rename it back. "
                 + "The missing files are then deleted."
         );
 

@@ -128,10 +128,9 @@ public sealed class ReplacedRootTests : IDisposable
         Assert.Equal((isAccepted ? "new" : null, "clip 1"), (B.Read("video/new"), B.Read("video/clip1")));
 
         // The advice of the message.
-        A.Write("other", "stays");
-        Directory.Move(A["video"], C["aside"]);
+        A.Move("video", "renamed");
         await _sync.SyncAsync(SyncRule.Mirror);
-        Directory.Move(C["aside"], A["video"]);
+        A.Move("renamed", "video");
         await _sync.SyncAsync(SyncRule.Mirror);
         Assert.Equal(A.List(), B.List());
     }

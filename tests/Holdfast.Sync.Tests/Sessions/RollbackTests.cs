@@ -90,7 +90,7 @@ public sealed class RollbackTests : IDisposable
         {
             A.WriteMany("doc", 12, text);
             await _sync.SyncAsync(SyncRule.MultiWay);
-            Assert.Equal(12, B.Count(text));
+            Assert.Equal(A.List(), B.List());
         }
     }
 
