@@ -17,7 +17,7 @@ internal static class SyncMemberships
                 ? endpoint with
                 {
                     Membership = known.Membership,
-                    Moves = known.Moves + (PlaceOf(known) == PlaceOf(endpoint) ? 0 : 1),
+                    Moves = PlaceOf(known) == PlaceOf(endpoint) ? known.Moves : (known.Moves ?? 0) + 1,
                 }
                 : endpoint with
                 {

@@ -81,9 +81,9 @@ public sealed record SyncEndpointSpec(
     [Upgrades.SinceFormat(MembershipFormat)]
     public string? Membership { get; init; }
 
-    /// <summary>Gets how often its path, node or role has changed since it joined.</summary>
+    /// <summary>Gets how often its path, node or role has changed since it joined; null if never.</summary>
     [Upgrades.SinceFormat(MembershipFormat)]
-    public int Moves { get; init; }
+    public int? Moves { get; init; }
 }
 
 /// <summary>The limits above which a sync holds its changes for confirmation.</summary>

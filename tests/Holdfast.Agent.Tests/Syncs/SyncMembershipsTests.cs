@@ -24,7 +24,7 @@ public sealed class SyncMembershipsTests
 
         Assert.Equal(first, SyncMemberships.Assign(first, Declare("/y", "/z"), Format));
         Assert.Equal([true, true, false], Ids(first).Zip(Ids(returned), (before, after) => before == after));
-        Assert.Equal([0, 1, 0], returned.Sync!.Endpoints.Select(endpoint => endpoint.Moves));
+        Assert.Equal([0, 1, 0], returned.Sync!.Endpoints.Select(endpoint => endpoint.Moves ?? 0));
         Assert.Empty(Ids(first).Intersect(Ids(recreated)));
     }
 

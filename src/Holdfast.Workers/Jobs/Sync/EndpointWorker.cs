@@ -207,7 +207,7 @@ internal sealed class EndpointWorker(AgentConnection agent, PinnedTls tls, TextW
             // A symlink would let its owner redirect the worker's account, and would hide a role's disk from the agent.
             NoSymlinksInRoot = true,
             Membership = Config.Spec.Endpoints.FirstOrDefault(one => one.Name == Config.Endpoint) is { } own
-                ? new(own.Membership ?? "", own.Moves)
+                ? new(own.Membership ?? "", own.Moves ?? 0)
                 : null,
             Excludes = Config.Spec.Exclude,
             KeepVersionsDays = (int)Math.Ceiling(Config.Spec.KeepVersions.TotalDays),
