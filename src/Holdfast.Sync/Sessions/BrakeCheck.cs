@@ -13,6 +13,7 @@ internal sealed class BrakeCheck(
 )
 {
     private const int MaxExamples = 20;
+    private const int MinUnrelatedFiles = 10;
 
     // Fixed when the link opens: a file that lands in an empty mount point must not release the hold.
     private Pair<bool> _looksUnmounted = new(
@@ -85,17 +86,19 @@ internal sealed class BrakeCheck(
     private static Losses LossesOf(List<PlanItem> plan, Side target) =>
         plan.Where(item => item.Target == target).Aggregate(default(Losses), (losses, item) => losses.Add(item.Loss));
 
-    // A one-way source is often created afresh with other files. A mirror judges it by what it would delete, and the
-    // other rules ask only if it is on another disk or path.
+    // Scripts often create the folders of a one-way sync afresh, on the same disk and path. A mirror judges its source
+    // by what it would delete.
     private bool MayBeUnrelated(Side side) =>
         _roots[side] != RootChange.None
         && !cursors.KnowsPeer(side)
         && ends[side].Slot.Rebuilt?.Lineage.SequenceEqual(ends[side].Description.Lineage) != true
-        && (
-            side == Side.Right
-            || context.Options.Rule == SyncRule.MultiWay
-            || (context.Options.Rule != SyncRule.Mirror && cursors.HasMoved(side))
-        );
+        && (context.Options.Rule, side) switch
+        {
+            (SyncRule.MultiWay, _) => true,
+            (SyncRule.Mirror, Side.Left) => false,
+            (_, Side.Left) => cursors.HasMoved(side),
+            _ => cursors.HasMoved(side) || ends[side].State.Files >= MinUnrelatedFiles,
+        };
 
     private ulong ReplacementOf(Side side) => Digest.Of($"root {ends[side].Info.Replica}");
 

@@ -104,6 +104,21 @@ public sealed class ReplacedRootTests : IDisposable
         Assert.Equal((6, 0), (B.Count("dump"), B.Count("image")));
     }
 
+    [Fact]
+    public async Task A_destination_with_a_few_other_files_is_held_only_on_another_path()
+    {
+        A.WriteMany("doc", 3, "text");
+        await _sync.SyncAsync(SyncRule.Copy);
+        B.Delete("");
+        B.WriteMany("photo", 3, "image");
+        C.WriteMany("photo", 3, "image");
+
+        await _sync.SyncAsync(SyncRule.Copy);
+        await Assert.ThrowsAsync<SyncHeldException>(() => _sync.SyncAsync(SyncRule.Copy, A, C));
+
+        Assert.Equal((3, 0), (B.Count("text"), C.Count("text")));
+    }
+
     [RootTheory]
     [InlineData("nothing", true)]
     [InlineData("missing", false)]
