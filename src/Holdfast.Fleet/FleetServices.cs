@@ -17,7 +17,7 @@ internal sealed class FleetServices : IDisposable
         Recovery = new(options.DataDirectory);
         Recovery.RequireRestored();
         Keys = new(options.DataDirectory, secrets, StartupWarnings);
-        Authority = new(options, Secret);
+        Authority = new(options, Secret, StartupWarnings);
         Machines = new(options.DataDirectory, options.Time, StartupWarnings);
         Jobs = new(options.DataDirectory, options.Time, StartupWarnings);
         Vaults = new(Secret, new(options.MaxBlobBytes), Path.Join(options.DataDirectory, "cache"), options.Time);

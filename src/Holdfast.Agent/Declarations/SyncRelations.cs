@@ -6,13 +6,18 @@ using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Roles;
 using Holdfast.Cluster.Syncs;
 using Holdfast.Configuration;
+using Holdfast.Contracts.Syncs;
 
 namespace Holdfast.Agent.Declarations;
 
-/// <summary>Validates a sync's endpoints against each other and against the cluster's nodes and roles.</summary>
+/// <summary>Validates a sync's endpoints against each other and against the cluster's nodes, roles and syncs.</summary>
 /// <param name="roles">Every role, as it will be after the change.</param>
 internal sealed class SyncRelations(ClusterView view, IReadOnlyDictionary<RoleName, RoleSpec> roles)
 {
+    private SyncCycles Cycles => field ??= new(roles.Values);
+
+    private SyncCycles StoredCycles => field ??= new(view.Syncs());
+
     /// <summary>The overlaps that are certain without a cluster: those on the same node or role.</summary>
     public static IEnumerable<SpecProblem> FindOverlaps(RoleSpec sync) =>
         from pair in OverlappingPairs(sync)
@@ -47,7 +52,7 @@ internal sealed class SyncRelations(ClusterView view, IReadOnlyDictionary<RoleNa
         foreach (var endpoint in role.Sync.Endpoints)
         {
             if ((endpoint.Role is { } name ? CheckRole(name) : CheckNode(endpoint)) is { } problem)
-                yield return new(PathOf(role, endpoint), problem);
+                yield return new(PathOf(role, endpoint.Name), problem);
         }
 
         foreach (var pair in OverlappingPairs(role))
@@ -55,11 +60,37 @@ internal sealed class SyncRelations(ClusterView view, IReadOnlyDictionary<RoleNa
             if (NodesOf(pair.First).Intersect(NodesOf(pair.Second)).ToList() is [var node, ..])
                 yield return Overlap(role, pair, $" when both are on {node}");
         }
+
+        if (FindNewCycle(role, before) is { } cycle)
+            yield return new(PathOf(role, cycle[0].To.Name), SyncCycles.Describe(cycle));
     }
 
-    public IEnumerable<string> Warnings(RoleSpec sync) => OffDisk(sync).Concat(SharedWithMirror(sync));
+    public static string PathOf(RoleSpec sync, string endpoint) => $"syncs.{sync.Name}.endpoints.{endpoint}";
 
-    private IEnumerable<string> SharedWithMirror(RoleSpec sync) =>
+    public IEnumerable<string> Warnings(RoleSpec sync) =>
+        Findings(sync).Select(found => $"{PathOf(sync, found.Endpoint.Name)}: {found.Check.Message}");
+
+    /// <summary>What an apply warns of, as the checks of a test. Only a cycle fails the test.</summary>
+    public IEnumerable<(SyncEndpointSpec Endpoint, SyncCheck Check)> Findings(RoleSpec sync)
+    {
+        foreach (var (endpoint, warning) in OffDisk(sync).Concat(SharedWithMirror(sync)))
+            yield return (endpoint, new("warning", true, warning));
+        if (sync.Sync is not null && Cycles.Find(sync) is { } cycle)
+            yield return (cycle[0].To, new("cycle", false, SyncCycles.Describe(cycle)));
+    }
+
+    // A cycle that a release accepted does not prevent a change, which may be a step towards its end.
+    private IReadOnlyList<SyncFlow>? FindNewCycle(RoleSpec sync, RoleSpec? before) =>
+        (
+            from flow in SyncFlow.Of(sync)
+            let cycle = Cycles.Find(flow)
+            where cycle is not null
+            let former = before is null ? null : SyncFlow.Of(before).FirstOrDefault(flow.HasSameRoute)
+            where former is null || StoredCycles.Find(former) is null
+            select cycle
+        ).FirstOrDefault();
+
+    private IEnumerable<(SyncEndpointSpec, string)> SharedWithMirror(RoleSpec sync) =>
         from endpoint in Written(sync)
         from other in roles.Values
         where other.Name != sync.Name && !other.Deleting
@@ -67,8 +98,12 @@ internal sealed class SyncRelations(ClusterView view, IReadOnlyDictionary<RoleNa
         where
             (shared.Node, shared.Role) == (endpoint.Node, endpoint.Role)
             && (IsMirroredBy(sync, endpoint, shared) || IsMirroredBy(other, shared, endpoint))
-        select $"{PathOf(sync, endpoint)}: sync {other.Name} writes to {shared.Path} too. "
-            + "A mirror deletes whatever its source lacks, so use separate directories or exclude the other's files.";
+        select (
+            endpoint,
+            $"sync {other.Name} writes to {shared.Path} too. "
+                + "A mirror deletes whatever its source lacks, "
+                + "so use separate directories or exclude the other's files."
+        );
 
     private static bool IsMirroredBy(RoleSpec sync, SyncEndpointSpec destination, SyncEndpointSpec other) =>
         sync.Sync!.Mode == SyncMode.Mirror && RoleDisks.Overlap(destination.Path, other.Path);
@@ -77,7 +112,7 @@ internal sealed class SyncRelations(ClusterView view, IReadOnlyDictionary<RoleNa
         role.Sync?.Endpoints.Skip(role.Sync.Mode == SyncMode.MultiWay ? 0 : 1) ?? [];
 
     /// <summary>Names the endpoints that follow a role but are not on one of its disks.</summary>
-    private IEnumerable<string> OffDisk(RoleSpec sync) =>
+    private IEnumerable<(SyncEndpointSpec, string)> OffDisk(RoleSpec sync) =>
         from endpoint in sync.Sync?.Endpoints ?? []
         where
             endpoint.Role is { } name
@@ -85,11 +120,12 @@ internal sealed class SyncRelations(ClusterView view, IReadOnlyDictionary<RoleNa
             && !Folders(role)
                 .Concat(VolumeRelations.PathsOf(role, roles))
                 .Any(folder => RoleDisks.IsWithin(endpoint.Path, folder))
-        select $"{PathOf(sync, endpoint)}: {endpoint.Path} is not on a disk of role {endpoint.Role}. "
-            + "Unless all nodes mount it from shared storage, a failover switches the sync to a different directory.";
-
-    private static string PathOf(RoleSpec sync, SyncEndpointSpec endpoint) =>
-        $"syncs.{sync.Name}.endpoints.{endpoint.Name}";
+        select (
+            endpoint,
+            $"{endpoint.Path} is not on a disk of role {endpoint.Role}. "
+                + "Unless all nodes mount it from shared storage, "
+                + "a failover switches the sync to a different directory."
+        );
 
     private static IEnumerable<string> Folders(RoleSpec role) =>
         role.Resources.Select(RoleDisks.FolderOf).OfType<string>();
@@ -106,7 +142,7 @@ internal sealed class SyncRelations(ClusterView view, IReadOnlyDictionary<RoleNa
         string condition
     ) =>
         new(
-            PathOf(sync, pair.Second),
+            PathOf(sync, pair.Second.Name),
             $"{pair.Second.Path} overlaps {pair.First.Path} of endpoint {pair.First.Name}{condition}; "
                 + "use separate directories."
         );

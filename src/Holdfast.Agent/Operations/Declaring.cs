@@ -28,6 +28,9 @@ internal sealed class Declaring(NodeName self, ClusterOperations operations, ILe
 {
     private const string FileName = "declaration";
 
+    /// <summary>Gets or sets what tests the endpoints of changed syncs. It returns warnings, or throws.</summary>
+    public Func<IReadOnlyList<RoleSpec>, CancellationToken, Task<IReadOnlyList<string>>>? CheckSyncs { get; set; }
+
     /// <summary>Asks each member of a database for the major version that it would run.</summary>
     public Task<Dictionary<NodeName, int?>> FindPostgresVersionsAsync(RoleSpec role, CancellationToken cancellationToken) =>
         new PostgresVersions(self, nodes, operations.Situation().View).AskAllAsync(role, cancellationToken);
@@ -87,6 +90,10 @@ internal sealed class Declaring(NodeName self, ClusterOperations operations, ILe
             if (await operations.FindDeletedDatabaseAsync(role.Name, cancellationToken) is { } deleted && DatabaseReuse.Check(deleted.Value, role) is { } reuse) notes.Add(reuse);
         }
 
+        var resynced = changed.Where(role => role.After.Sync is not null && role.After.Sync != role.Before?.Sync);
+        if (CheckSyncs is not null && resynced.Select(role => role.After).ToList() is { Count: > 0 } tested)
+            notes.AddRange(await CheckSyncs(tested, cancellationToken));
+        notes.AddRange(changed.SelectMany(role => Resources.Vaults.FleetServerType.Warnings(role.Before, role.After)));
         if (!dryRun && changed.Count + changedCalendars.Count > 0) await operations.DeclareAsync(writes, cancellationToken, changedCalendars);
         List<string> warnings = [.. declared.Warnings.Select(warning => warning.ToString()), .. declared.Roles.SelectMany(syncs.Warnings)];
         warnings.AddRange([.. notes, .. changed.SelectMany(role => DatabaseChanges.Warnings(role.Before, role.After, view))]);

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Holdfast.Agent.Declarations;
 using Holdfast.Agent.Resources.Processes;
 using Holdfast.Agent.Status;
 using Holdfast.Cluster.Jobs;
@@ -44,11 +45,16 @@ internal static class SyncDescriptions
             Totals = stored?.Totals() ?? new(),
             LastConflict = stored?.Report.Conflicts is [var latest, ..] ? latest.Time : null,
             FailedPaths = stored?.Report.FailedPaths ?? 0,
-            Failures = stored?.Report.Failures ?? [],
+            Failures = [.. CycleWarning(sync, now), .. stored?.Report.Failures ?? []],
             Held = stored?.Report.Held,
             Endpoints = endpoints,
         };
     }
+
+    private static IEnumerable<SyncFailureInfo> CycleWarning(SyncInstance sync, DateTimeOffset now) =>
+        new SyncCycles(sync.View.Syncs()).Find(sync.View.Roles[sync.Name].Value) is { } cycle
+            ? [new(".", cycle[0].To.Name, "sync.cycle", SyncCycles.Describe(cycle), now, IsWarning: true)]
+            : [];
 
     private static (SyncCondition, string, DateTimeOffset?) StateOf(HeldChange held, BrakeDecision? decision) =>
         decision switch

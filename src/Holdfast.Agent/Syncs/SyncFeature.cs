@@ -28,6 +28,7 @@ internal sealed class SyncFeature : IAgentFeature
     private readonly LocalWorkers _local;
     private readonly WorkerClient _workers;
     private readonly SyncTrials _trials;
+    private readonly SyncPreflight _preflight;
     private readonly SyncOperations _syncs;
 
     public SyncFeature(
@@ -55,6 +56,8 @@ internal sealed class SyncFeature : IAgentFeature
         _local = new(_node);
         _workers = new(_local, node.Feed, _cluster, peers.ClientFor);
         _trials = new(_node, _cluster, _workers);
+        _preflight = new(_trials, node.Time);
+        operations.Declaring.CheckSyncs = _preflight.CheckChangesAsync;
         _syncs = new(_node, _cluster, jobs.Operations, status.Report, _workers);
         jobs.Desk.StopOtherWorkers = _local.MakeRoomAsync;
     }
@@ -102,7 +105,7 @@ internal sealed class SyncFeature : IAgentFeature
     private static HoldfastException Invalid(string problem, string hint = "Nothing was changed.") =>
         new(ErrorKind.Invalid, "request.invalid", problem, hint);
 
-    private static T Require<T>(T? part) =>
+    internal static T Require<T>(T? part) =>
         part
         ?? throw new HoldfastException(
             ErrorKind.Unavailable,
@@ -129,8 +132,7 @@ internal sealed class SyncFeature : IAgentFeature
         if (declared.Roles.Where(role => role.Sync is not null).ToList() is not [var sync])
             throw Invalid("The configuration must contain exactly one kind: Sync document.");
         RecordFormat.Require(sync, _cluster.Format, $"Sync {sync.Name}");
-        var relations = new SyncRelations(view, view.Roles.ToDictionary(role => role.Key, role => role.Value.Value));
-        return relations.Validate(sync).ToList() is { Count: > 0 } problems
+        return RelationsWith(sync).Validate(sync).ToList() is { Count: > 0 } problems
             ? throw DeclarationErrors.Of(problems)
             : sync;
     }
@@ -138,8 +140,16 @@ internal sealed class SyncFeature : IAgentFeature
     private Task<string> DecideAsync(HttpContext http, SyncDecisionRequest request, bool confirmed) =>
         _syncs.DecideAsync(NodeApi.Part(http, "sync"), new(request.Id, confirmed), http.RequestAborted);
 
-    private async Task<SyncTestResult> TestAsync(HttpContext http, RoleSpec sync) =>
-        Require((await _trials.RunAsync(sync, SyncOperation.Test, http.RequestAborted)).Test);
+    private SyncRelations RelationsWith(RoleSpec sync)
+    {
+        var view = _cluster.Situation().View;
+        var roles = view.Roles.ToDictionary(role => role.Key, role => role.Value.Value);
+        roles[sync.Name] = sync;
+        return new(view, roles);
+    }
+
+    private Task<SyncTestResult> TestAsync(HttpContext http, RoleSpec sync) =>
+        _preflight.TestAsync(sync, RelationsWith(sync), http.RequestAborted);
 
     private async Task<SyncPreview> PreviewAsync(HttpContext http, RoleSpec sync) =>
         Require((await _trials.RunAsync(sync, SyncOperation.Preview, http.RequestAborted)).Preview);

@@ -4,12 +4,20 @@ namespace Holdfast.Contracts.Syncs;
 
 // Paths are display strings, relative to the endpoint. A list is cut at its limit, and Total counts all items.
 
-public sealed record SyncTestResult(bool Passed, IReadOnlyList<SyncEndpointTest> Endpoints);
+public sealed record SyncTestResult(bool Passed, IReadOnlyList<SyncEndpointTest> Endpoints)
+{
+    public static SyncTestResult Of(IReadOnlyList<SyncEndpointTest> endpoints) =>
+        new(endpoints.All(test => test.Checks.All(check => check.Passed)), endpoints);
+}
 
 public sealed record SyncEndpointTest(string Endpoint, string? Node, IReadOnlyList<SyncCheck> Checks);
 
-/// <param name="Name">What was checked: reachability, identity, permissions or locking.</param>
-public sealed record SyncCheck(string Name, bool Passed, string Message);
+/// <param name="Name">One of reachability, identity, permissions, state, locking, data, cycle or warning.</param>
+public sealed record SyncCheck(string Name, bool Passed, string Message)
+{
+    /// <summary>The check that the account can open the endpoint's index. An apply is refused if it fails.</summary>
+    public const string State = "state";
+}
 
 /// <param name="Counts">The number of changes for each action.</param>
 /// <param name="Bytes">The size of the files to transfer.</param>

@@ -136,7 +136,7 @@ internal sealed class StatusReport(FleetServices fleet)
 
     private FleetJobStatus Describe(Machine machine, ScheduledJob job, DateTimeOffset now)
     {
-        var progress = RunService.ProgressOf(machine.Record, job.Name);
+        var progress = fleet.Runs.CurrentProgress(machine, job);
         return new(
             job.Name,
             job.Job.Policy,
@@ -152,7 +152,9 @@ internal sealed class StatusReport(FleetServices fleet)
                 let copy = machine.CopyAt(vault)
                 select new FleetCopyStatus(
                     vault.Location,
-                    copy.Backups?.ContainsKey(job.Name) == true ? copy.Backups[job.Name] : null,
+                    copy.Backups?.ContainsKey(job.Name) == true
+                        ? fleet.Runs.IfCurrent(job, copy.Backups[job.Name])
+                        : null,
                     copy.LastCopy,
                     copy.Check?.Time,
                     copy.IsDamaged,

@@ -45,7 +45,7 @@ internal sealed class ActivityService(JobCatalog catalog, RunService runs, TimeP
     {
         if (catalog.For(machine).FirstOrDefault(one => one.Name == activity.Job) is { } job)
         {
-            var progress = RunService.ProgressOf(machine.Record, job.Name);
+            var progress = runs.CurrentProgress(machine, job);
             var skipped = RunPlanner.Skip(job.Backup, progress, time.GetUtcNow(), catalog.Calendars);
             machine.Update(record => record with { Jobs = record.Jobs.SetItem(job.Name, skipped) });
         }

@@ -31,7 +31,11 @@ internal sealed class JobCatalog
             // Without jobs, nothing expires. The management service sends them again.
             warnings.Add($"{_path}: {error.Message}");
         }
+
+        Sources = new(dataDirectory, _jobs.Select(job => job.Job), warnings);
     }
+
+    public SourceChanges Sources { get; }
 
     public string? Revision { get; private set; }
 
@@ -67,6 +71,7 @@ internal sealed class JobCatalog
         var jobs = Validate(list);
         lock (_lock)
         {
+            Sources.Record(list.Jobs, _time.GetUtcNow());
             RecordFile.Write(_path, list, FleetJson.Default.FleetJobList);
             if (list.Revision != Revision)
                 Changed = _time.GetUtcNow();

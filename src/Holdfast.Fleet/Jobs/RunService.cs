@@ -17,10 +17,31 @@ internal sealed class RunService(JobCatalog catalog, VaultOpener vaults, TimePro
     public static JobProgress ProgressOf(MachineRecord record, string job) =>
         record.Jobs.GetValueOrDefault(job) ?? new();
 
+    /// <summary>Returns a job's progress without the runs that had another source, so that it is due at once.</summary>
+    public JobProgress CurrentProgress(Machine machine, ScheduledJob job)
+    {
+        var progress = ProgressOf(machine.Record, job.Name);
+        return progress with
+        {
+            Handled = IfCurrent(job, progress.Handled),
+            LastBackup = IfCurrent(job, progress.LastBackup),
+        };
+    }
+
+    /// <summary>Returns the start of a run, or null if the job's source has changed since.</summary>
+    public DateTimeOffset? IfCurrent(ScheduledJob job, DateTimeOffset? started) =>
+        // After the clock was set back, no run would be late enough, and the job would run without end.
+        catalog.Sources.Since(job.Name)
+            is { } since
+        && started < since
+        && since <= time.GetUtcNow()
+            ? null
+            : started;
+
     public DateTimeOffset? NextStart(Machine machine, ScheduledJob job, DateTimeOffset now) =>
         job.Job.Suspended || catalog.ObstacleOf(job, machine) is not null
             ? null
-            : RunPlanner.NextStart(SpecOf(machine, job), ProgressOf(machine.Record, job.Name), now, catalog.Calendars);
+            : RunPlanner.NextStart(SpecOf(machine, job), CurrentProgress(machine, job), now, catalog.Calendars);
 
     /// <summary>Handles a poll. It writes to disk only if a run starts or ends.</summary>
     /// <returns>The lines of the job to run, or an empty string.</returns>
@@ -48,7 +69,7 @@ internal sealed class RunService(JobCatalog catalog, VaultOpener vaults, TimePro
             if (due.Where(one => one.Start <= now).OrderBy(one => one.Start).FirstOrDefault().Job is not { } next)
                 return "";
 
-            var progress = ProgressOf(machine.Record, next.Name);
+            var progress = CurrentProgress(machine, next);
             var run = new OpenRun(
                 NewRunId(),
                 next.Name,

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Security.Cryptography;
 using Holdfast.Cluster.Naming;
 using Holdfast.Contracts.Fleet;
@@ -120,6 +121,8 @@ internal sealed class EnrollmentService(
                     Enrolled = now,
                     Claims = claims,
                     Restore = null,
+                    // A replacement has no backup of its own yet.
+                    Jobs = record.Jobs.ToImmutableDictionary(job => job.Key, job => job.Value with { Handled = null }),
                     TrustedAuthorities = null,
                     Identity = MachineIdentity.Of(claims.Ids),
                 }

@@ -7,6 +7,7 @@ install [-AllowCommands] [-AllowRestores]   enroll, and on Windows add a schedul
 run                                         run the jobs that are due
 snapshots                                   list this machine's backups
 restore SNAPSHOT TARGET [PATH...]           restore into a directory
+set-url URL                                 use a new URL of the fleet server
 uninstall                                   remove the task, the credentials and restic
 #>
 #Requires -Version 5.1
@@ -221,7 +222,14 @@ function Send-Request([string] $Path, $Body, [int] $Seconds = 120) {
         while ($failure -isnot [Net.WebException]) { $failure = $failure.InnerException }
         $response = $failure.Response
         if (-not $response) {
-            return @{ Status = 0; Body = ''; Problem = "No trusted connection to ${url}: $($failure.Message)" }
+            $problem = "No trusted connection to ${url}: $($failure.Message)"
+            $isCertificate = $failure.GetBaseException() -is [Security.Authentication.AuthenticationException]
+            if ($isCertificate -and (Get-Setting 'machine')) {
+                $problem += " Check the clock. If the server has a new URL, run 'set-url URL'." +
+                    " If this machine was rolled back to before the CA was replaced, run 'uninstall'," +
+                    " and install the script from 'holdfast fleet add $(Get-Setting 'machine') --replace'."
+            }
+            return @{ Status = 0; Body = ''; Problem = $problem }
         }
     }
     try {
@@ -651,6 +659,18 @@ function Invoke-DueJob {
     if ($failed) { throw 'A job did not complete. Its log is in the console.' }
 }
 
+function Save-ServerUrl([string] $Url) {
+    if ($Url -cnotmatch '^https://[A-Za-z0-9._:\[\]-]+\z') {
+        throw "'$Url' is not a URL such as https://backup.example.com:7410."
+    }
+    $before = Get-Setting 'url'
+    $State.Config = $State.Config -creplace '(?m)^url [^\r\n]*', "url $Url"
+    $answer = Send-Request "$(Get-Setting 'vault')config" $null
+    if ($answer.Problem) { throw "$($answer.Problem) This machine still uses $before." }
+    Write-File 'config' $State.Config
+    "Machine $(Get-Setting 'machine') uses $Url from its next poll."
+}
+
 function Uninstall-Client {
     if (-not (Test-File 'credential')) { throw "Nothing is installed in $Directory, or you are not an administrator." }
     $lock = Lock-Directory
@@ -669,8 +689,8 @@ function Uninstall-Client {
 try {
     # Older versions of .NET Framework do not offer TLS 1.2 by default.
     if ($PSVersionTable.PSVersion.Major -lt 6) { [Net.ServicePointManager]::SecurityProtocol = 'Tls12' }
-    if ($Operands -and $Action -ne 'restore') { throw "Unknown argument '$($Operands[0])'." }
-    if ($Action -in 'snapshots', 'restore') { Import-Config }
+    if ($Operands -and $Action -notin 'restore', 'set-url') { throw "Unknown argument '$($Operands[0])'." }
+    if ($Action -in 'snapshots', 'restore', 'set-url') { Import-Config }
     switch ($Action) {
         'install' { Install-Client }
         'run' { Invoke-DueJob }
@@ -682,8 +702,12 @@ try {
             $snapshot = Resolve-Snapshot $Operands[0]
             Invoke-Restic (Get-RestoreArgument $snapshot $target @($Operands | Select-Object -Skip 2))
         }
+        'set-url' {
+            if ($Operands.Count -ne 1) { throw 'Usage: set-url URL' }
+            Save-ServerUrl $Operands[0].TrimEnd('/')
+        }
         'uninstall' { Uninstall-Client }
-        default { throw 'Give one of: install, run, snapshots, restore, uninstall.' }
+        default { throw 'Give one of: install, run, snapshots, restore, set-url, uninstall.' }
     }
 }
 catch {

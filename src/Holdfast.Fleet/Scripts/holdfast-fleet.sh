@@ -5,6 +5,7 @@
 #   run                                             run the jobs that are due
 #   snapshots                                       list this machine's backups
 #   restore SNAPSHOT TARGET [PATH...]               restore into a directory
+#   set-url URL                                     use a new URL of the fleet server
 #   uninstall                                       remove the job, the credentials and restic
 set -eu
 umask 077
@@ -108,17 +109,22 @@ response=$dir/response
 # request PATH [BODY_FILE [SECONDS]]: sets status, and leaves the body in the file $response.
 request() {
   : >"$response"
+  curl_code=0
   status=$(
     { [ -z "$machine" ] || printf 'user = "%s:%s"\n' "$machine" "$credential"; } |
       curl -q --config - --silent --show-error --proto =https --max-time "${3:-120}" \
         --cacert "$dir/ca.pem" --capath "$dir/cache" --header 'Content-Type: text/plain' \
         ${2:+--data-binary "@$2"} --output "$response" --write-out '%{http_code}' --url "$url$1"
-  ) || status=000
+  ) || curl_code=$? status=000
   case $status in 2??) ;; *) return 1 ;; esac
 }
 
 refusal() {
-  if [ "$status" = 000 ]; then
+  if [ "$curl_code" = 60 ] && [ "$machine" ]; then
+    echo "no trusted connection to $url. Check the clock. If the server has a new URL, run 'set-url URL'." \
+      "If this machine was rolled back to before the CA was replaced, run 'uninstall'," \
+      "and install the script from 'holdfast fleet add $machine --replace'."
+  elif [ "$status" = 000 ]; then
     echo "no trusted connection to $url."
   else
     echo "$url answered $status: $(value message "$response" | LC_ALL=C tr -d '\000-\037')"
@@ -441,6 +447,22 @@ restore() {
   exec_restore --json=false "$snapshot" "$@"
 }
 
+set_url() {
+  [ $# = 1 ] || fail "usage: set-url URL"
+  load
+  url=${1%/} response=$dir/set-url.$$
+  case $url in
+    https://*[!]A-Za-z0-9._:[-]*) false ;;
+    https://?*) ;;
+    *) false ;;
+  esac || fail "'$1' is not a URL such as https://backup.example.com:7410."
+  trap 'rm -f "$response"' EXIT
+  request "$(setting vault)config" || fail "$(refusal) This machine still uses $(setting url)."
+  LC_ALL=C sed "s|^url .*|url $url|" "$dir/config" >"$dir/config.new"
+  replace config.new config
+  echo "Machine $machine uses $url from its next poll."
+}
+
 uninstall() {
   [ -e "$dir/credential" ] || fail "nothing is installed in $dir, or you are not root."
   lock || fail "a job is running. Try again when it has ended."
@@ -458,6 +480,7 @@ case $action in
   run) run_due_jobs ;;
   snapshots) load && exec_restic snapshots ;;
   restore) restore "$@" ;;
+  set-url) set_url "$@" ;;
   uninstall) uninstall ;;
-  *) fail "give one of: install, run, snapshots, restore, uninstall." ;;
+  *) fail "give one of: install, run, snapshots, restore, set-url, uninstall." ;;
 esac

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Json.Serialization;
 using Holdfast.Contracts.Fleet;
+using Holdfast.Fleet.Jobs;
 using Holdfast.Fleet.Machines;
 using Holdfast.Fleet.Recovery;
 using Holdfast.Fleet.Trust;
@@ -19,5 +20,6 @@ namespace Holdfast.Fleet.Storage;
 [JsonSerializable(typeof(ImmutableList<Arrival>))]
 [JsonSerializable(typeof(ImmutableList<FleetRun>))]
 [JsonSerializable(typeof(Dictionary<string, MachineContact>))]
+[JsonSerializable(typeof(ImmutableDictionary<string, JobSource>), TypeInfoPropertyName = "JobSources")]
 [JsonSerializable(typeof(WrappedKey))]
 internal sealed partial class StoredJson : JsonSerializerContext;

@@ -6,7 +6,12 @@ using Holdfast.Fleet.Storage;
 namespace Holdfast.Fleet.Trust;
 
 /// <param name="Next">The CA that replaces <paramref name="Authority"/> once every machine trusts it.</param>
-internal sealed record ServerRecord(StoredAuthority Authority, StoredAuthority? Next = null);
+/// <param name="Hosts">The host of each URL that the server has had. Machines may still use any of them.</param>
+internal sealed record ServerRecord(
+    StoredAuthority Authority,
+    StoredAuthority? Next = null,
+    IReadOnlyList<string>? Hosts = null
+);
 
 /// <param name="Pem">The CAs that machines must trust.</param>
 /// <param name="Fingerprint">Identifies the CA that signed <paramref name="Certificate"/>.</param>
@@ -29,14 +34,32 @@ internal sealed class FleetAuthority
     private readonly FleetSecret _secret;
 
     /// <exception cref="HoldfastException"><c>fleet.record-damaged</c>.</exception>
-    public FleetAuthority(FleetServerOptions options, FleetSecret secret)
+    public FleetAuthority(FleetServerOptions options, FleetSecret secret, List<string> warnings)
     {
         (_options, _secret) = (options, secret);
         var record = RecordFile.Read(FilePath, StoredJson.Default.ServerRecord);
         if (record is null && Directory.Exists(Path.Join(options.DataDirectory, "machines")))
             throw RecordFile.Damaged(FilePath, "It is missing, but the directory has machines.");
 
-        State = record is null ? Save(new(NewAuthority())) : Open(record);
+        var host = options.Url?.IdnHost ?? options.Listen[0].Address.ToString();
+        if (record is null)
+        {
+            State = Save(new(NewAuthority(), Hosts: [host]));
+            return;
+        }
+
+        var isKnown = record.Hosts?.Contains(host) == true;
+        State = Open(isKnown ? record : record with { Hosts = [.. record.Hosts ?? [], host] });
+        try
+        {
+            if (!isKnown)
+                RecordFile.Write(FilePath, State.Record, StoredJson.Default.ServerRecord);
+        }
+        catch (IOException error)
+        {
+            // A server with a full disk must start, so that it can prune and restore.
+            warnings.Add($"The host {host} was not saved in {FilePath}, and the next start retries: {error.Message}");
+        }
     }
 
     public AuthorityState State { get; private set; }
@@ -81,9 +104,9 @@ internal sealed class FleetAuthority
     {
         var (certificate, key) = record.Authority;
         using var authority = X509Certificate2.CreateFromEncryptedPem(certificate, key, _secret.AuthorityPassword);
-        var hosts = _options.Listen.Select(place => place.Address.ToString()).Prepend(_options.Url?.IdnHost);
+        var hosts = _options.Listen.Select(place => place.Address.ToString()).Concat(record.Hosts ?? []);
         var now = _options.Time.GetUtcNow();
-        var issued = Certificates.Issue(authority, hosts.OfType<string>().Distinct(), now);
+        var issued = Certificates.Issue(authority, hosts.Distinct(), now);
         var pem = record.Next is { } next ? $"{certificate}\n{next.Certificate}\n" : $"{certificate}\n";
         return new(
             record,

@@ -53,6 +53,9 @@ public sealed record EndpointOptions
     /// <summary>Gets whether a description says if files can be locked.</summary>
     public bool ChecksLocking { get; init; }
 
+    /// <summary>Gets the use for which a description says if the account can open the state.</summary>
+    public StateUse? ChecksState { get; init; }
+
     /// <summary>Gets how often a watching endpoint scans network mounts.</summary>
     public TimeSpan PollInterval { get; init; } = new Watching.WatcherOptions().PollInterval;
 

@@ -23,6 +23,7 @@ public sealed partial class LocalEndpoint : ISyncEndpoint
                 RootDescriber.Describe(_options) with
                 {
                     LockProblem = _options.ChecksLocking ? LockSupport.FindProblem(_options.Root) : null,
+                    StateProblem = _options.ChecksState is { } use ? StateAccess.FindProblem(_options, use) : null,
                 },
             cancellationToken
         );

@@ -215,7 +215,7 @@ internal sealed class StateDirectory(Descriptor directory, TreeRoot root, bool i
     private static long Identify(Descriptor directory) =>
         VolumeStat.Of(directory).IsNative ? DiskStat.Of(directory).Fingerprint : 0;
 
-    private static string CachePath(TreeRoot root, string syncId, EndpointOptions options)
+    internal static string CachePath(TreeRoot root, string syncId, EndpointOptions options)
     {
         var home = Environment.GetFolderPath(
             Environment.SpecialFolder.UserProfile,

@@ -53,4 +53,7 @@ public sealed record EndpointDescription
 
     /// <summary>Gets why files cannot be locked here. Only an endpoint that is under test checks that.</summary>
     public string? LockProblem { get; init; }
+
+    /// <summary>Gets why the account cannot open the sync's state. Only an endpoint under test checks that.</summary>
+    public string? StateProblem { get; init; }
 }

@@ -79,6 +79,7 @@ internal static class WireDecoder
             FileSystem = Name(description.FileSystem),
             FreeBytes = NotNegative(description.FreeBytes),
             LockProblem = description.LockProblem is "" ? null : Shorten(description.LockProblem),
+            StateProblem = description.StateProblem is "" ? null : Shorten(description.StateProblem),
         };
 
     /// <summary>Text for a system call, such as a path.</summary>

@@ -126,6 +126,7 @@ internal static class WireEncoder
             FileSystem = description.FileSystem,
             FreeBytes = description.FreeBytes,
             LockProblem = description.LockProblem ?? "",
+            StateProblem = description.StateProblem ?? "",
         };
 
     public static Wire.VersionFilter Encode(VersionQuery query)

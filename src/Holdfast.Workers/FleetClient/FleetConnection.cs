@@ -15,10 +15,13 @@ internal sealed class FleetConnection : IDisposable
 
     private readonly string _url;
     private readonly HttpClient _http;
+    private SslPolicyErrors _certificateErrors;
 
     private FleetConnection(string url, SslClientAuthenticationOptions tls)
     {
         _url = url;
+        tls.RemoteCertificateValidationCallback ??= (_, _, _, errors) =>
+            (_certificateErrors = errors) == SslPolicyErrors.None;
         _http = new(
             new SocketsHttpHandler
             {
@@ -85,6 +88,7 @@ internal sealed class FleetConnection : IDisposable
     {
         using var request = new HttpRequestMessage(body is null ? HttpMethod.Get : HttpMethod.Post, _url + path);
         request.Content = body is null ? null : new StringContent(body);
+        _certificateErrors = SslPolicyErrors.None;
         try
         {
             using var response = await _http.SendAsync(request, cancellationToken);
@@ -96,11 +100,13 @@ internal sealed class FleetConnection : IDisposable
                 && !cancellationToken.IsCancellationRequested
             )
         {
+            var (cause, hint) = Explain(error);
             throw new HoldfastException(
                 ErrorKind.Unavailable,
                 "fleet.unreachable",
-                $"No trusted connection to the fleet server {_url}: {error.GetBaseException().Message}",
-                inner: error
+                $"No trusted connection to the fleet server {_url}: {cause}",
+                hint,
+                error
             );
         }
     }
@@ -121,6 +127,27 @@ internal sealed class FleetConnection : IDisposable
 
         return certificates;
     }
+
+    private (string Cause, string? Hint) Explain(Exception error) =>
+        (_certificateErrors, IsEnrolled: _http.DefaultRequestHeaders.Authorization is not null) switch
+        {
+            (SslPolicyErrors.None, _) => (error.GetBaseException().Message, null),
+            (SslPolicyErrors.RemoteCertificateNameMismatch, var isEnrolled) => (
+                "its certificate is for other host names.",
+                isEnrolled ? "Point this machine to the server's present URL: holdfast fleet set-url URL" : null
+            ),
+            (_, var isEnrolled) => (
+                "its certificate has expired, is not valid yet, or is not from a CA that this machine trusts.",
+                "Check this machine's clock, and that no proxy terminates TLS."
+                    + (
+                        isEnrolled
+                            ? " If the machine was rolled back to before the CA was replaced, "
+                                + "run 'holdfast fleet leave' here, and enroll it with the token from "
+                                + "'holdfast fleet add NAME --replace'. Its backups stay."
+                            : ""
+                    )
+            ),
+        };
 
     private HoldfastException Refusal(HttpStatusCode status, KeyValueLines answer) =>
         new(

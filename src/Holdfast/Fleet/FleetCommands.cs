@@ -64,6 +64,7 @@ internal static class FleetCommands
             MachineCommands.Run(),
             MachineCommands.Restore(),
             MachineCommands.Env(),
+            MachineCommands.SetUrl(),
             EnrollmentCommands.Leave(),
             FleetServeCommand.Create(),
         };

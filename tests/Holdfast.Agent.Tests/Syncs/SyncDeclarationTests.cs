@@ -143,6 +143,7 @@ public sealed class SyncDeclarationTests
             Assert.Equal((true, null), (Assert.Single(created.Changes).IsSync, created.Warnings));
             var mirror = Valid
                 .Replace("name: docs", "name: m\nsource: x", StringComparison.Ordinal)
+                .Replace("/srv/x", "/srv/other", StringComparison.Ordinal)
                 .Replace("multi-way", "mirror", StringComparison.Ordinal);
             var shared = Assert.Single((await declaring.ApplyAsync(mirror, dryRun: true, default)).Warnings!);
             Assert.StartsWith("syncs.m.endpoints.y: sync docs writes to /mnt/f/docs", shared, StringComparison.Ordinal);

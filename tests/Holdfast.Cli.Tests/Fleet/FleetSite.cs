@@ -10,11 +10,13 @@ public sealed class FleetSite : IAsyncLifetime, IAsyncDisposable
 {
     private readonly TempDirectory _temp = new();
     private FleetServer? _server;
-    private int _port;
+    private Uri? _url;
 
     public FleetSite() => Api = new(new AgentSocket(_temp.Path), TimeProvider.System);
 
     public NodeApiClient Api { get; }
+
+    public int Port { get; private set; }
 
     public string DirectoryOf(string machine) => _temp[$"data/machines/{machine}"];
 
@@ -23,12 +25,13 @@ public sealed class FleetSite : IAsyncLifetime, IAsyncDisposable
         var options = new FleetServerOptions
         {
             DataDirectory = _temp.CreateSubdirectory("data").FullName,
-            Listen = [new(IPAddress.Loopback, _port)],
+            Listen = [new(IPAddress.Loopback, Port)],
+            Url = _url,
             Socket = Api.Address,
             PollInterval = TimeSpan.FromSeconds(1),
         };
         _server = await FleetServer.StartAsync(options, new string('s', 32), default);
-        _port = new Uri(_server.Url).Port;
+        Port = new Uri(_server.Url).Port;
     }
 
     /// <summary>Runs a <c>holdfast fleet</c> command that must succeed, and returns its output.</summary>
@@ -40,6 +43,13 @@ public sealed class FleetSite : IAsyncLifetime, IAsyncDisposable
     }
 
     public Task PutJobAsync(FleetJob job) => Api.CallAsync(FleetApi.PutJobs, new($"{Guid.NewGuid()}", [job]), default);
+
+    /// <summary>Restarts the server on its port, with another URL.</summary>
+    public Task RestartAsync(string url)
+    {
+        _url = new(url);
+        return WhileDownAsync(() => Task.CompletedTask);
+    }
 
     public async Task WhileDownAsync(Func<Task> action)
     {

@@ -1,4 +1,5 @@
 using Holdfast.Agent.Declarations;
+using Holdfast.Agent.Resources.Vaults;
 using Holdfast.Configuration;
 
 namespace Holdfast.Management.Tests.FleetServers;
@@ -34,6 +35,20 @@ public sealed class FleetServerTypeTests
             Assert.ThrowsAny<HoldfastException>(Read(keys).ThrowIfInvalid).Message,
             StringComparison.Ordinal
         );
+
+    [Theory]
+    [InlineData(", url: 'https://backup:7410'", "https://backup:7410")]
+    [InlineData(", port: 7411", "https://127.0.0.1:7411")]
+    public void A_new_URL_is_announced_with_the_command_that_moves_a_machine(string key, string url)
+    {
+        var (before, after) = (Read(Local).Roles.Single(), Read(Local + key).Roles.Single());
+
+        var warning = Assert.Single(FleetServerType.Warnings(before, after));
+
+        Assert.Contains("keep using https://127.0.0.1:7410", warning, StringComparison.Ordinal);
+        Assert.EndsWith($"holdfast fleet set-url {url}", warning, StringComparison.Ordinal);
+        Assert.Empty(FleetServerType.Warnings(before, Read(Local + ", quota: 5G").Roles.Single()));
+    }
 
     private static DeclarationResult Read(string keys) =>
         DeclarationReader.Read(

@@ -41,7 +41,7 @@ internal sealed class FleetServerType : IResourceType
         Key(
             "url",
             "Where machines reach the server, such as https://backup.example.com:7410. "
-                + "They keep the URL with which they enrolled. The default is the first address."
+                + "They keep their URL until 'fleet set-url' changes it. The default is the first address."
         ),
         Key("quota", "The size limit of a machine's vault, unless the machine has its own. The default is 1T."),
         Key("poll-interval", "How often an idle machine asks for a job, from 1s to 1h. The default is 1m."),
@@ -73,6 +73,16 @@ internal sealed class FleetServerType : IResourceType
             ResourceProperties.PathOf(role, resource, "type"),
             $"a cluster can have only one fleet server, and role {other.Name} has another."
         );
+
+    /// <summary>Warns of a new URL, which enrolled machines do not learn from the server.</summary>
+    public static IEnumerable<string> Warnings(RoleSpec? before, RoleSpec after) =>
+        from resource in after.Resources.Where(IsFleetServer)
+        from former in before?.Resources.Where(IsFleetServer) ?? []
+        let urls = (Old: UrlOf(before!, former), New: UrlOf(after, resource))
+        where urls is (not null, not null) && urls.Old != urls.New
+        select $"{ResourceProperties.PathOf(after, resource, "url")}: enrolled machines keep using {urls.Old}, "
+            + "which works only while it leads to this server. "
+            + $"To move a machine, run on it: holdfast fleet set-url {urls.New}";
 
     public IEnumerable<SpecProblem> Validate(RoleSpec role, ResourceSpec resource)
     {
@@ -173,6 +183,9 @@ internal sealed class FleetServerType : IResourceType
                 .Of(role, resource)
                 .Select(address => new IPEndPoint(address, resource.Port() ?? FleetServerLink.DefaultPort)),
         ];
+
+    private static string? UrlOf(RoleSpec role, ResourceSpec resource) =>
+        resource.Text("url")?.TrimEnd('/') ?? (PlacesOf(role, resource) is [var first, ..] ? $"https://{first}" : null);
 
     private static string[] ArgumentsOf(RoleSpec role, ResourceSpec resource) =>
         [

@@ -7,7 +7,7 @@ using Holdfast.Sync.Sessions;
 
 namespace Holdfast.Workers.Jobs;
 
-/// <summary>Checks the reachability, identity, permissions and locking of a sync's endpoints.</summary>
+/// <summary>Checks the reachability, identity, permissions, state and locking of a sync's endpoints.</summary>
 internal static class ConnectionTest
 {
     public static async Task<SyncTestResult> RunAsync(
@@ -17,26 +17,32 @@ internal static class ConnectionTest
     )
     {
         var probes = await Task.WhenAll(config.Peers.Select(peer => ProbeAsync(peer, connect, cancellationToken)));
-        List<SyncEndpointTest> tests =
-        [
-            .. probes.Select(
-                (probe, index) =>
-                    new SyncEndpointTest(
-                        probe.Peer.Name,
-                        probe.Peer.Node,
-                        probe.Found is not { } found
-                            ? [new("reachability", false, probe.Error!)]
-                            :
-                            [
-                                new("reachability", true, "Connected with mutual TLS 1.3."),
-                                CheckIdentity(probe, found, probes),
-                                CheckPermissions(found, isWritten: index > 0 || config.Spec.Mode == SyncMode.MultiWay),
-                                .. config.Spec.Locking ? [CheckLocking(found)] : Array.Empty<SyncCheck>(),
-                            ]
-                    )
-            ),
-        ];
-        return new(tests.All(test => test.Checks.All(check => check.Passed)), tests);
+        return SyncTestResult.Of([
+            .. from probe in probes
+            select new SyncEndpointTest(probe.Peer.Name, probe.Peer.Node, [.. Check(config.Spec, probe, probes)]),
+        ]);
+    }
+
+    /// <summary>Whether the sync changes an endpoint's files.</summary>
+    public static bool IsWritten(SyncSpec spec, string endpoint) =>
+        spec.Mode == SyncMode.MultiWay || spec.Endpoints[0].Name != endpoint;
+
+    private static IEnumerable<SyncCheck> Check(SyncSpec spec, Probe probe, Probe[] all)
+    {
+        if (probe.Found is not { } found)
+        {
+            yield return new("reachability", false, probe.Error!);
+            yield break;
+        }
+
+        yield return new("reachability", true, "Connected with mutual TLS 1.3.");
+        yield return CheckIdentity(probe, found, all);
+        var permissions = CheckPermissions(found, IsWritten(spec, probe.Peer.Name));
+        yield return permissions;
+        if (permissions.Passed && found.StateProblem is { } problem)
+            yield return new(SyncCheck.State, false, problem);
+        if (spec.Locking)
+            yield return CheckLocking(found);
     }
 
     private static async Task<Probe> ProbeAsync(

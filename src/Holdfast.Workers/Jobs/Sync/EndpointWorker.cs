@@ -211,6 +211,9 @@ internal sealed class EndpointWorker(AgentConnection agent, PinnedTls tls, TextW
             KeepVersionsSize = Config.Spec.KeepSize,
             DryRunOnly = Config.IsTrial,
             ChecksLocking = Config.IsTrial && Config.Spec.Locking,
+            ChecksState = Config.IsTrial
+                ? new(Config.Sync, ConnectionTest.IsWritten(Config.Spec, Config.Endpoint))
+                : null,
             OnWarning = problem => Log($"warning: {problem.Message} [{problem.Code}]"),
             Time = time,
         };

@@ -13,6 +13,7 @@ namespace Holdfast.Workers.Jobs;
 internal sealed class TrialWorker(AgentConnection agent, TimeProvider time)
 {
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan PlanLimit = TimeSpan.FromSeconds(5);
 
     private readonly Latest<EndpointListener> _listener = new();
 
@@ -37,13 +38,49 @@ internal sealed class TrialWorker(AgentConnection agent, TimeProvider time)
         await _listener.WaitAsync(_ => true, cancellationToken);
         return request.Operation switch
         {
-            SyncOperation.Test => new()
-            {
-                Test = await ConnectionTest.RunAsync(agent.Session.Value, ConnectAsync, cancellationToken),
-            },
+            SyncOperation.Test => new() { Test = await TestAsync(cancellationToken) },
             SyncOperation.Preview => new() { Preview = await PreviewAsync(request.Limit, cancellationToken) },
             _ => throw AgentConnection.Unsupported(request),
         };
+    }
+
+    private async Task<SyncTestResult> TestAsync(CancellationToken cancellationToken)
+    {
+        var result = await ConnectionTest.RunAsync(agent.Session.Value, ConnectAsync, cancellationToken);
+        if (!result.Passed)
+            return result;
+        var (endpoint, check) = await CheckPlanAsync(cancellationToken);
+        return SyncTestResult.Of([
+            .. result.Endpoints.Select(test =>
+                test.Endpoint == endpoint ? test with { Checks = [.. test.Checks, check] } : test
+            ),
+        ]);
+    }
+
+    /// <summary>Asks the brake about the next run. A test does not wait for the scan of a large tree.</summary>
+    private async Task<(string Endpoint, SyncCheck Check)> CheckPlanAsync(CancellationToken cancellationToken)
+    {
+        const string Name = "data";
+        var (sync, first) = (agent.Session.Value.Sync, agent.Session.Value.Peers[0].Name);
+        using var timeout = new CancellationTokenSource(PlanLimit, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        try
+        {
+            if ((await PreviewAsync(0, either.Token)).Held is not { } held)
+                return (first, new(Name, true, "The brake would hold no changes."));
+            var next = $"Once the sync holds: {held.NextStep(sync)}.";
+            return (held.Source, new(Name, false, $"The brake would hold the sync. {held.Message} {next}"));
+        }
+        catch (Exception error)
+            when (error is HoldfastException or OperationCanceledException && !cancellationToken.IsCancellationRequested
+            )
+        {
+            const string TooLarge =
+                "The files were not compared, because that takes long. 'holdfast sync preview' compares them.";
+            return timeout.IsCancellationRequested
+                ? (first, new(Name, true, TooLarge))
+                : (first, new(Name, false, $"The files cannot be compared. {error.Message}"));
+        }
     }
 
     private async Task<SyncPreview> PreviewAsync(int limit, CancellationToken cancellationToken)
@@ -88,7 +125,11 @@ internal sealed class TrialWorker(AgentConnection agent, TimeProvider time)
         {
             var found = await endpoint.DescribeAsync(cancellationToken);
             var cause = $"{found.Root} does not exist on {found.HostName}";
-            return found.Exists ? endpoint : throw Unreachable(name, cause, "Create it, or mount its file system.");
+            if (!found.Exists)
+                throw Unreachable(name, cause, "Create it, or mount its file system.");
+            return found.StateProblem is { } problem
+                ? throw Unreachable(name, "its account cannot open the sync's state", problem)
+                : endpoint;
         }
         catch
         {

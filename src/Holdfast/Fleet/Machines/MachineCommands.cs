@@ -9,7 +9,7 @@ using Holdfast.Workers.Vaults;
 
 namespace Holdfast.Cli.Fleet.Machines;
 
-/// <summary><c>holdfast fleet run</c>, <c>restore</c> and <c>env</c>, which run on an enrolled machine.</summary>
+/// <summary><c>holdfast fleet run</c>, <c>restore</c>, <c>set-url</c> and <c>env</c>, on an enrolled machine.</summary>
 internal static class MachineCommands
 {
     public static Verb Run()
@@ -104,6 +104,26 @@ internal static class MachineCommands
                     return TreeRestoreCommand.Conclude(run, done with { Failure = done.Failure ?? done.MatchFailure });
                 }
             );
+    }
+
+    public static Verb SetUrl()
+    {
+        var url = new Argument<string>("URL") { Description = "Where this machine reaches the fleet server." };
+        return new Verb(
+            "set-url",
+            "Point this machine to a new URL of its fleet server. The URL is tested first.",
+            "holdfast fleet set-url https://backup.example.com:7410"
+        )
+        {
+            url,
+        }.Does(
+            async (run, cancellationToken) =>
+            {
+                var directory = MachineDirectory.Find(run.Variable);
+                var config = await ServerUrlChange.ApplyAsync(directory, run.Get(url), cancellationToken);
+                run.Report.Done(new($"Machine {config.Machine} uses {config.Url} from its next poll."));
+            }
+        );
     }
 
     public static Verb Env() =>

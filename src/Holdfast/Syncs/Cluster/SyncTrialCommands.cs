@@ -15,7 +15,7 @@ internal static class SyncTrialCommands
     {
         var (verb, subject) = Create(
             "test",
-            "Test the reachability, identity, permissions and locking of each endpoint."
+            "Test each endpoint, and compare the sync with the existing data and the other syncs."
         );
         return verb.Does(
             async (run, cancellationToken) =>
