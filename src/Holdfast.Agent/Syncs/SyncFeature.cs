@@ -134,7 +134,7 @@ internal sealed class SyncFeature : IAgentFeature
         RecordFormat.Require(sync, _cluster.Format, $"Sync {sync.Name}");
         return RelationsWith(sync).Validate(sync).ToList() is { Count: > 0 } problems
             ? throw DeclarationErrors.Of(problems)
-            : sync;
+            : SyncMemberships.Assign(view.Roles.GetValueOrDefault(sync.Name).Value, sync, _cluster.Format);
     }
 
     private Task<string> DecideAsync(HttpContext http, SyncDecisionRequest request, bool confirmed) =>
