@@ -57,7 +57,7 @@ internal static class StateAccess
         // The numbered files are kept versions, which are restored with the owner that they have.
         var kept = $"*/{OwnDirectory.Top}/{VersionStore.Name}/*/[0-9]*";
         return $"{account} cannot use the sync's state in {path}, which belongs to {NameOf(owner)}. "
-            + $"Keep that user, or stop the sync if it is running ('holdfast role stop {use.SyncId} --wait') "
+            + $"Keep that user, or stop the sync if it is running ('holdfast role stop {use.SyncId}') "
             + "and change the owner on the endpoint's node: "
             + ShellCommand.Format("find", path, "!", "-path", kept, "-exec", "chown", "-h", account, "{}", "+");
     }

@@ -34,6 +34,15 @@ internal sealed class SyncFolders : IDisposable
             && !info.GetProperty("endpoints").EnumerateArray().Any(one => one.GetProperty("connected").GetBoolean())
         );
 
+    /// <summary>Stops a sync, and waits until its workers have closed everything in a directory.</summary>
+    public static async Task StopAsync(DevService dev, string sync, string directory)
+    {
+        await dev.RunAsync(0, ["role", "stop", sync, "--yes"]);
+        await dev.Admin.WaitForAsync($"roles/{sync}", role => role.GetProperty("summary").Text("state") == "offline");
+        const string ListOpenFiles = "find /proc/[0-9]*/fd -lname \"$0/*\"";
+        await Wait.UntilAsync(() => TestProcess.Run("sh", "-c", ListOpenFiles, directory).Output.Length == 0);
+    }
+
     /// <summary>Waits until a file has this content, or is gone if that is null.</summary>
     public static Task WaitForAsync(string file, string? content) =>
         Safety.CheckAsync(() =>

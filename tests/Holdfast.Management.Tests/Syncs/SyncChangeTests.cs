@@ -42,7 +42,7 @@ public sealed class SyncChangeTests(DevService dev) : IClassFixture<DevService>,
         var commands = SyncRefusals.OwnerChanges(await RunAsync(2, "apply"));
         Assert.Equal(2, commands.Count);
 
-        await dev.RunAsync(0, ["role", "stop", "projects", "--wait", "--yes"]);
+        await SyncFolders.StopAsync(dev, "projects", _folders.Root);
         commands.ForEach(command => TestProcess.Run("sh", "-c", command).Succeeded());
         await RunAsync(0, "sync", "test");
         await RunAsync(0, "apply");

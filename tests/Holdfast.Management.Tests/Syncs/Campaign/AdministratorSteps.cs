@@ -91,7 +91,7 @@ internal sealed class AdministratorSteps(CampaignSync sync, EditRecord record, R
             BackUp(folder);
             Directory.Delete(folder.Path, recursive: true);
             TestProcess.Run("cp", "-a", backup, folder.Path).Succeeded();
-            GiveStateToAccount(folder);
+            folder.GiveStateTo(Setup.User);
             record.Restored(folder, _ => true);
             record.ApplyRule(Setup);
             return Task.CompletedTask;
@@ -130,7 +130,7 @@ internal sealed class AdministratorSteps(CampaignSync sync, EditRecord record, R
             old.IsRotatedOut = true;
             _spares.Add((name, old));
             disk.MoveTo(mountPoint);
-            GiveStateToAccount(disk);
+            disk.GiveStateTo(Setup.User);
             sync.Adopt(Setup.With(endpoint, disk));
             return Task.CompletedTask;
         });
@@ -238,12 +238,6 @@ internal sealed class AdministratorSteps(CampaignSync sync, EditRecord record, R
     // Files in .holdfast come and go while the sync runs, as they do during a real backup.
     private void BackUp(CampaignFolder folder) =>
         TestProcess.Run("cp", "-a", folder.Path, _backups[folder] = sync.NewPath());
-
-    private void GiveStateToAccount(CampaignFolder folder)
-    {
-        if (Directory.Exists(folder[".holdfast"]))
-            TestProcess.Run("chown", "-R", Setup.User, folder[".holdfast"]).Succeeded();
-    }
 
     private void Log(string step) => log($"{_number}. {step} ({TimeProvider.System.GetUtcNow():HH:mm:ss})");
 

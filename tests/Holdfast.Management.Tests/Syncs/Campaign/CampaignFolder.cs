@@ -1,3 +1,5 @@
+using System.Text;
+
 namespace Holdfast.Management.Tests.Syncs.Campaign;
 
 /// <summary>A directory with its data and its <c>.holdfast</c>. It keeps its identity when it is moved.</summary>
@@ -9,6 +11,8 @@ internal sealed class CampaignFolder(string name, string path)
 
     /// <summary>Gets or sets whether it is a disk in rotation, whose changes are synced when it returns.</summary>
     public bool IsRotatedOut { get; set; }
+
+    private string Outside => $"{Path}.outside";
 
     public string this[string file] => System.IO.Path.Join(Path, file);
 
@@ -32,19 +36,58 @@ internal sealed class CampaignFolder(string name, string path)
     public DateTime ModifiedAt(string file) => File.GetLastWriteTimeUtc(this[file]);
 
     /// <summary>Writes a file in place. A new one belongs to nobody, so that either account can sync it.</summary>
-    public void Write(string file, string content)
+    /// <returns>What it overwrote, even if the sync delivered that at the last moment; and its own time.</returns>
+    public (string? Replaced, DateTime Modified) Write(string file, string content)
     {
-        if (File.Exists(this[file]))
+        while (true)
         {
-            File.WriteAllText(this[file], content);
-            return;
-        }
+            if (
+                OrDefault(() => File.Open(this[file], FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite)) is
+                { } open
+            )
+            {
+                using var reader = new StreamReader(open);
+                var replaced = reader.ReadToEnd();
+                open.SetLength(0);
+                open.Write(Encoding.UTF8.GetBytes(content));
+                open.Flush();
+                return (replaced, File.GetLastWriteTimeUtc(open.SafeFileHandle));
+            }
 
-        var staged = $"{Path}.new";
-        File.WriteAllText(staged, content);
-        TestProcess.Run("chown", "nobody:", staged).Succeeded();
-        TestProcess.Run("install", "-d", "-o", "nobody", System.IO.Path.GetDirectoryName(this[file])!).Succeeded();
-        File.Move(staged, this[file], overwrite: true);
+            File.WriteAllText(Outside, content);
+            var (modified, directory) = (
+                File.GetLastWriteTimeUtc(Outside),
+                System.IO.Path.GetDirectoryName(this[file])!
+            );
+            TestProcess.Run("chown", "nobody:", Outside).Succeeded();
+            if (!Directory.Exists(directory))
+                TestProcess.Run("install", "-d", "-o", "nobody", directory).Succeeded();
+            try
+            {
+                File.Move(Outside, this[file]);
+                return (null, modified);
+            }
+            catch (IOException) when (File.Exists(this[file]))
+            {
+                // The sync has just created it.
+            }
+        }
+    }
+
+    /// <returns>What it deleted; null if there was no such file.</returns>
+    public string? Delete(string file) =>
+        OrDefault(() =>
+        {
+            File.Move(this[file], Outside, overwrite: true);
+            var content = File.ReadAllText(Outside);
+            File.Delete(Outside);
+            return content;
+        });
+
+    public void GiveStateTo(string account)
+    {
+        if (Directory.Exists(this[".holdfast"]))
+            TestProcess.Run("chown", "-R", account, this[".holdfast"]).Succeeded();
     }
 
     public override string ToString() => name;

@@ -13,6 +13,7 @@ internal sealed class CampaignSync(DevService dev, string name, EditRecord recor
 
     private readonly TempDirectory _directory = new("hfm-campaign");
     private string? _node;
+    private bool _isStopped;
     private int _paths;
     private int _settles;
 
@@ -36,6 +37,10 @@ internal sealed class CampaignSync(DevService dev, string name, EditRecord recor
         _node ??= (await dev.Admin.GetAsync("cluster")).Text("answeredBy");
         var file = _directory["sync.yaml"];
         await File.WriteAllTextAsync(file, setup.Document(name, _node!));
+
+        // A source would not be refused, but leave an index in root's cache directory.
+        if (setup.Rule != SyncSetup.MultiWay && !Setup.Folders.Contains(setup.Source))
+            setup.Source.GiveStateTo(setup.User);
         Adopt(setup);
         var applied = await dev.TryAsync(["apply", "-f", file]);
         if (applied.ExitCode != 0 && SyncRefusals.OwnerChanges(applied.Errors) is [_, ..] commands)
@@ -46,6 +51,8 @@ internal sealed class CampaignSync(DevService dev, string name, EditRecord recor
                 // The sync may have written more state since the refusal.
                 foreach (var command in SyncRefusals.OwnerChanges(await dev.RunAsync(2, ["apply", "-f", file])))
                     TestProcess.Run("sh", "-c", command).Succeeded();
+                if (setup.Rule != SyncSetup.MultiWay)
+                    setup.Source.GiveStateTo(setup.User);
                 applied = await dev.TryAsync(["apply", "-f", file]);
             });
         }
@@ -53,7 +60,8 @@ internal sealed class CampaignSync(DevService dev, string name, EditRecord recor
         applied.Succeeded();
         if (applied.Errors.Length > 0)
             log($"   {applied.Errors.TrimEnd()}");
-        await WaitForAsync(sync => Endpoints(sync).All(endpoint => endpoint.GetProperty("available").GetBoolean()));
+        if (!_isStopped)
+            await WaitForWorkersAsync();
     }
 
     /// <summary>Records which folders are at the endpoints, before the sync can see them.</summary>
@@ -90,10 +98,13 @@ internal sealed class CampaignSync(DevService dev, string name, EditRecord recor
     {
         var exists = await ExistsAsync();
         if (exists)
-            await dev.RunAsync(0, ["role", "stop", name, "--wait", "--yes"]);
+            await SyncFolders.StopAsync(dev, name, _directory.Path);
+        _isStopped = exists;
         await work();
+        _isStopped = false;
         if (exists)
             await dev.RunAsync(0, ["role", "start", name]);
+        await WaitForWorkersAsync();
     }
 
     /// <summary>Answers holds until the sync has caught up, and then compares the folders with the record.</summary>
@@ -104,14 +115,16 @@ internal sealed class CampaignSync(DevService dev, string name, EditRecord recor
             // Folders that are already equal do not show that the sync runs.
             Setup.Source.Write($"marker{++_settles}", "marker");
             var (clock, state) = (Stopwatch.StartNew(), default(JsonElement));
+            List<string> left = [];
             await Wait.UntilAsync(async () =>
             {
                 state = (await dev.Admin.GetAsync($"syncs/{name}")).GetProperty("sync");
                 if (state.Text("state") == "held")
                     await DecideAsync(state.GetProperty("held"));
-                return (state.Text("state") == "idle" && Setup.Differences() is []) || clock.Elapsed > SettleLimit;
+                left = state.Text("state") == "idle" ? Setup.Differences() : ["It is not idle."];
+                return left.Count == 0 || clock.Elapsed > SettleLimit;
             });
-            Require(Setup.Differences(), $"The sync did not catch up: {state}");
+            Require(left, $"The sync did not catch up: {state}");
             record.Synced(Setup);
         }
 
@@ -171,6 +184,9 @@ internal sealed class CampaignSync(DevService dev, string name, EditRecord recor
         return answer.StatusCode != HttpStatusCode.NotFound;
     }
 
-    private Task<JsonElement> WaitForAsync(Func<JsonElement, bool> matches) =>
-        dev.Admin.WaitForAsync($"syncs/{name}", detail => matches(detail.GetProperty("sync")));
+    // A worker is available only with the present configuration, so the former one syncs nothing more.
+    private Task<JsonElement> WaitForWorkersAsync() =>
+        dev.Admin.WaitForAsync($"syncs/{name}", detail =>
+            Endpoints(detail.GetProperty("sync")).All(endpoint => endpoint.GetProperty("available").GetBoolean())
+        );
 }

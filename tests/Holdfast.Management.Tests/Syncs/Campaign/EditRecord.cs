@@ -17,19 +17,14 @@ internal sealed partial class EditRecord
     public void Write(CampaignFolder folder, string file, bool isSynced)
     {
         var content = $"edit {++_number}";
-        Replace(folder, file, isSynced);
-        folder.Write(file, content);
-        _edits.Add(new(file, content, folder.ModifiedAt(file), [folder]));
+        var (replaced, modified) = folder.Write(file, content);
+        Replace(folder, replaced, isSynced);
+        _edits.Add(new(file, content, modified, [folder]));
     }
 
     /// <inheritdoc cref="Write"/>
-    public void Delete(CampaignFolder folder, string file, bool isSynced)
-    {
-        if (folder.Read(file) is null)
-            return;
-        Replace(folder, file, isSynced);
-        File.Delete(folder[file]);
-    }
+    public void Delete(CampaignFolder folder, string file, bool isSynced) =>
+        Replace(folder, folder.Delete(file), isSynced);
 
     /// <summary>A restore removes edits from its own folder, but from no other.</summary>
     public void Restored(CampaignFolder folder, Func<string, bool> covers)
@@ -91,12 +86,11 @@ internal sealed partial class EditRecord
 
     private static string NameOf(string file) => ConflictMark().Replace(file, "");
 
-    [GeneratedRegex(@"\.conflict-[0-9a-f]+")]
+    [GeneratedRegex(@"\.(conflict|rescued)-[0-9a-f]+")]
     private static partial Regex ConflictMark();
 
-    private void Replace(CampaignFolder folder, string file, bool isSynced)
+    private void Replace(CampaignFolder folder, string? content, bool isSynced)
     {
-        var content = folder.Read(file);
         if (isSynced)
             _edits.RemoveAll(edit => edit.Content == content);
         else
