@@ -1,6 +1,7 @@
 using System.Net;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Fleet;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Fleet.Recovery;
 using Holdfast.Vault.Crypto;
 
@@ -115,6 +116,31 @@ public sealed class RecoveryTests : OffsiteTest
 
         Assert.Equal("day 0"u8.ToArray(), await DownloadAsync(Assert.Single(await SnapshotsAsync()), "/file"));
         Assert.Single(Directory.GetDirectories(Folder["data/machines/pc"], "vault.damaged-*"));
+    }
+
+    [Fact]
+    public async Task A_machine_that_moved_to_another_policy_gets_its_earlier_backup_back()
+    {
+        var east = await DeclareDirectoryAsync();
+        var reference = east.Copies![0].PasswordFile;
+        Directory.Move(Folder["offsite/site"], Folder["offsite/east"]);
+        await CreateAsync();
+        var west = east with { Name = "west" };
+        east = east with { Copies = [new(Folder["offsite/east"], reference)] };
+        await PutJobsAsync(east);
+        var machine = await EnrollAsync();
+        var snapshots = await BackUpAsync(machine, days: 1);
+        await PutJobsAsync(east with { Machines = "other" }, west);
+        snapshots.AddRange(await BackUpAsync(machine, days: 1));
+        await LoseServerAsync();
+
+        var result = await RecoverAsync();
+        await RestartAsync();
+        Server.Services.Jobs.Accept(new([], new Dictionary<string, VaultLogin> { [reference] = new("", Password) }));
+        Advance(days: 0.01);
+        await Server.Maintenance.RepairAsync(default);
+
+        Assert.Equal((1, snapshots.Count), (result.Snapshots, (await SnapshotsAsync()).Length));
     }
 
     [Fact]

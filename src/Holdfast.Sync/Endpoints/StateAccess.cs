@@ -45,8 +45,8 @@ internal static class StateAccess
         {
             return new Location(root.Directory, "."u8).Allows(All)
                 ? null
-                : $"{account} cannot create {path} for the sync's index. Set the endpoint's user, or run on its node: "
-                    + ShellCommand.Format("install", "-d", "-m", "700", "-o", account, path);
+                : $"{account} cannot create {path} for the sync's index. Set the endpoint's user, or run "
+                    + $"{Command("install", "-d", "-m", "700", "-o", account, path)} on its node.";
         }
 
         if (FindObstacle(top, use) is not { } owner)
@@ -58,9 +58,12 @@ internal static class StateAccess
         var kept = $"*/{OwnDirectory.Top}/{VersionStore.Name}/*/[0-9]*";
         return $"{account} cannot use the sync's state in {path}, which belongs to {NameOf(owner)}. "
             + $"Keep that user, or stop the sync if it is running ('holdfast role stop {use.SyncId}') "
-            + "and change the owner on the endpoint's node: "
-            + ShellCommand.Format("find", path, "!", "-path", kept, "-exec", "chown", "-h", account, "{}", "+");
+            + $"and run {Command("find", path, "!", "-path", kept, "-exec", "chown", "-h", account, "{}", "+")} "
+            + "on the endpoint's node.";
     }
+
+    // The command has single quotes of its own, and an error's code may follow it.
+    private static string Command(params string[] words) => $"`{ShellCommand.Format(words)}`";
 
     /// <summary>Returns the owner of the first directory or file that the account cannot use.</summary>
     private static uint? FindObstacle(Location top, StateUse use)

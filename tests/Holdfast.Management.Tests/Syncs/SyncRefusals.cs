@@ -9,6 +9,6 @@ internal static partial class SyncRefusals
     public static List<string> OwnerChanges(string refusal) =>
         [.. OwnerChange().Matches(refusal).Select(match => match.Value)];
 
-    [GeneratedRegex("find /.*$", RegexOptions.Multiline)]
+    [GeneratedRegex("(?<=`)find [^`]+(?=`)")]
     private static partial Regex OwnerChange();
 }
