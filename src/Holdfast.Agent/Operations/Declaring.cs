@@ -6,7 +6,6 @@ using Holdfast.Agent.Resources;
 using Holdfast.Agent.Resources.Names;
 using Holdfast.Agent.Resources.Processes;
 using Holdfast.Agent.Resources.Postgres.Archiving;
-using Holdfast.Agent.Syncs;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Calendars;
 using Holdfast.Cluster.Jobs;

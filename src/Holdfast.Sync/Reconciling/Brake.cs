@@ -47,7 +47,7 @@ internal static class Brake
     private const int MinOverwrites = 100;
 
     // A restore also deletes the files that are newer than its backup, so those count once a few files go back.
-    private const int MinRollback = 10;
+    public const int MinRollback = 10;
     private const int MinReverted = 3;
 
     /// <summary>Whether a source that was rebuilt lacks so much that it may be another folder. No minimum applies.</summary>

@@ -102,8 +102,15 @@ internal sealed class BrakeCheck(
 
     private ulong ReplacementOf(Side side) => Digest.Of($"root {ends[side].Info.Replica}");
 
+    // The files that a restore writes after a rejection may be too few for the limit.
     private Losses RecentLosses(Side target) =>
-        _heldWith[target].Total > 0 ? _heldWith[target] : ends[target].Slot.Losses.Read();
+        _heldWith[target] != default ? _heldWith[target]
+        : context.Holds.HasRejectedRollback(ends[target.Other()].Name)
+            ? ends[target].Slot.Losses.Read() with
+            {
+                Reverted = Brake.MinRollback,
+            }
+        : ends[target].Slot.Losses.Read();
 
     private bool HoldsReplacedRoot(List<PlanItem> plan, Side target, bool isUnrelated, int generation)
     {

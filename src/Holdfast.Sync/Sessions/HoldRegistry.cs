@@ -12,6 +12,7 @@ internal sealed class HoldRegistry(SessionContext context)
 
     private readonly Lock _gate = new();
     private readonly Dictionary<Route, HeldPlan> _holds = [];
+    private readonly Dictionary<string, TimeSpan> _rejectedRollbacks = [];
     private volatile (HashSet<ulong> Changes, bool IsConfirmed)[] _decisions = [];
     private int _generation;
 
@@ -24,6 +25,14 @@ internal sealed class HoldRegistry(SessionContext context)
     public bool IsConfirmed(ulong change) => Find(change) == true;
 
     public bool IsRejected(ulong change) => Find(change) == false;
+
+    /// <summary>Whether a rollback of an endpoint was rejected so recently that its restore may still run.</summary>
+    public bool HasRejectedRollback(string source)
+    {
+        lock (_gate)
+            return _rejectedRollbacks.TryGetValue(source, out var at)
+                && context.Now - at <= context.Options.Brake.Window;
+    }
 
     public SyncHold? HoldOf(Route route)
     {
@@ -82,7 +91,11 @@ internal sealed class HoldRegistry(SessionContext context)
             if (!confirm && matches[0].Value.Hold.Reason == Reconciling.HoldReason.ReplacedRoot)
                 return false;
 
-            var changes = matches[0].Value.Changes;
+            var (hold, changes, _) = matches[0].Value;
+            if (confirm)
+                _rejectedRollbacks.Remove(hold.Source);
+            else if (hold.Reason == Reconciling.HoldReason.Rollback)
+                _rejectedRollbacks[hold.Source] = context.Now;
             if (!confirm)
                 changes.UnionWith(matches.SelectMany(held => held.Value.LaterDeletions));
             _decisions = [(changes, confirm), .. _decisions.Take(MaxDecisions - 1)];

@@ -1,6 +1,5 @@
 using System.Text;
 using Holdfast.Agent.Declarations;
-using Holdfast.Agent.Syncs;
 using Holdfast.Cluster.Roles;
 using Holdfast.Cluster.Syncs;
 using Holdfast.Cluster.Upgrades;

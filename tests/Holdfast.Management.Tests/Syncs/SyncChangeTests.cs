@@ -1,8 +1,10 @@
+using System.Diagnostics.CodeAnalysis;
 using Holdfast.Management.Tests.Service;
 
 namespace Holdfast.Management.Tests.Syncs;
 
 /// <summary>An apply, its dry run and <c>sync test</c> compare a change with what exists.</summary>
+[SuppressMessage("Design", "CA1001", Justification = "xunit calls DisposeAsync.")]
 [Tier(Tier.Integration), Area(Area.Sync), Slow]
 public sealed class SyncChangeTests(DevService dev) : IClassFixture<DevService>, IAsyncLifetime
 {

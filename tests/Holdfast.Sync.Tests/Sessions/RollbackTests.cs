@@ -66,6 +66,12 @@ public sealed class RollbackTests : IDisposable
         Assert.Equal(12, B.Count("finished"));
         Assert.True(watch.Session.Reject(watch.Status.Hold!.Id));
         await watch.UntilAsync(() => A.Count("finished") == 12, "the newer files");
+
+        // The restore is still running.
+        _sync.C.Write("old", "draft 10");
+        File.Move(_sync.C["old"], A["doc10"], overwrite: true);
+        await watch.UntilAsync(() => watch.Status.Hold?.Reverted == 1, "a hold of the last file");
+        Assert.Equal(12, B.Count("finished"));
     }
 
     [Fact]

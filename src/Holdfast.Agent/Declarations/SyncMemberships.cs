@@ -1,7 +1,7 @@
 using Holdfast.Cluster.Roles;
 using Holdfast.Cluster.Syncs;
 
-namespace Holdfast.Agent.Syncs;
+namespace Holdfast.Agent.Declarations;
 
 /// <summary>Gives each endpoint that joins a sync a new membership, and carries the others over (ADR 171).</summary>
 internal static class SyncMemberships
