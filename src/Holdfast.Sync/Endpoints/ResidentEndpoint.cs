@@ -57,7 +57,7 @@ public sealed class ResidentEndpoint(EndpointOptions options, string syncId) : I
                 throw SyncErrors.RootUnavailable(
                     options.Root,
                     $"nothing is mounted on {_mountPoint}. If its files were moved off that disk, run "
-                        + $"'holdfast role stop {syncId}', and once it is offline, 'holdfast role start {syncId}'"
+                        + $"'holdfast role stop {syncId} --wait' and 'holdfast role start {syncId}'"
                 );
             }
 

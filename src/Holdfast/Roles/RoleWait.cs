@@ -4,6 +4,7 @@ using Holdfast.Cli.Logs;
 using Holdfast.Cli.Output;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Roles;
+using Holdfast.Contracts;
 using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Cli.Roles;
@@ -13,6 +14,7 @@ internal static class RoleWait
 {
     // A node that takes its lease, or renews it late, passes for none: only what stays blocked is.
     private static readonly TimeSpan BlockedLimit = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan SyncPollInterval = TimeSpan.FromMilliseconds(250);
 
     /// <param name="before">The epoch at which a failure is old news; a failure at a later one ends the wait.</param>
     /// <param name="missed">What became of the role instead of what was asked for; null while it may still come.</param>
@@ -38,6 +40,12 @@ internal static class RoleWait
                     RoleSummary? waits = null;
                     foreach (var name in roles)
                     {
+                        if (status.Syncs.Contains(name))
+                        {
+                            await PollSyncAsync(run, name, reached, sentence => last[name] = sentence, either.Token);
+                            continue;
+                        }
+
                         var role = status.Roles.FirstOrDefault(r => r.Name == name);
                         var sentence = role is null ? $"role {name} does not exist" : StatusChanges.RoleSentence(role);
                         if (last[name] != sentence) say(last[name] = sentence);
@@ -74,6 +82,23 @@ internal static class RoleWait
         catch (OperationCanceledException) when (stuck.IsCancellationRequested && !cancellationToken.IsCancellationRequested && blocked is not null)
         {
             throw Blocked(blocked);
+        }
+    }
+
+    // The status stream has only the names of syncs.
+    private static async Task PollSyncAsync(
+        Invocation run,
+        string name,
+        Func<RoleSummary?, bool> reached,
+        Action<string> onState,
+        CancellationToken cancellationToken
+    )
+    {
+        var get = RoleApi.Get.At(name);
+        while ((await run.Agent.CallAsync(get, cancellationToken)).Summary is var sync && !reached(sync))
+        {
+            onState(StatusChanges.RoleSentence(sync));
+            await Task.Delay(SyncPollInterval, run.Surroundings.Time, cancellationToken);
         }
     }
 

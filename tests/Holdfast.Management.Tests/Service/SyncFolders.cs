@@ -37,8 +37,7 @@ internal sealed class SyncFolders : IDisposable
     /// <summary>Stops a sync, and waits until its workers have closed everything in a directory.</summary>
     public static async Task StopAsync(DevService dev, string sync, string directory)
     {
-        await dev.RunAsync(0, ["role", "stop", sync, "--yes"]);
-        await dev.Admin.WaitForAsync($"roles/{sync}", role => role.GetProperty("summary").Text("state") == "offline");
+        await dev.RunAsync(0, ["role", "stop", sync, "--yes", "--wait"]);
         const string ListOpenFiles = "find /proc/[0-9]*/fd -lname \"$0/*\"";
         await Wait.UntilAsync(() => TestProcess.Run("sh", "-c", ListOpenFiles, directory).Output.Length == 0);
     }

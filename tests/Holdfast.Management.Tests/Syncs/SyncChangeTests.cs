@@ -48,7 +48,7 @@ public sealed class SyncChangeTests(DevService dev) : IClassFixture<DevService>,
         commands.ForEach(command => TestProcess.Run("sh", "-c", command).Succeeded());
         await RunAsync(0, "sync", "test");
         await RunAsync(0, "apply");
-        await dev.RunAsync(0, ["role", "start", "projects"]);
+        await dev.RunAsync(0, ["role", "start", "projects", "--wait"]);
         File.WriteAllText(_folders.Hq("plan.txt"), "third");
         await SyncFolders.WaitForAsync(_folders.Branch("plan.txt"), "third");
         await dev.RunAsync(0, ["sync", "undo", "--sync", "projects", "branch", "--list"]);
