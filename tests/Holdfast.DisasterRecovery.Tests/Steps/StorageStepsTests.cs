@@ -37,7 +37,7 @@ public sealed class StorageStepsTests(StepVault vault) : IClassFixture<StepVault
         await harness.RunAsync(harness.Plans.ForStorage());
 
         Assert.Empty(harness.Cluster.Forks);
-        Assert.Contains("not recorded", Assert.Single(warnings));
+        Assert.Contains("No fork is recorded", Assert.Single(warnings));
     }
 
     [Fact]
@@ -49,7 +49,7 @@ public sealed class StorageStepsTests(StepVault vault) : IClassFixture<StepVault
 
         await harness.RunAsync(harness.Plans.ForStorage());
 
-        Assert.Contains("forgets", Assert.Single(warnings));
+        Assert.Contains("drops the one of", Assert.Single(warnings));
     }
 
     [Fact]
