@@ -47,12 +47,22 @@ internal static class Brake
     private const int MinOverwrites = 100;
 
     // A restore also deletes the files that are newer than its backup, so those count once a few files go back.
-    public const int MinRollback = 10;
+    private const int MinRollback = 10;
     private const int MinReverted = 3;
 
     /// <summary>Whether a source that was rebuilt lacks so much that it may be another folder. No minimum applies.</summary>
     public static bool DistrustsNewSource(BrakeOptions options, Losses planned, long targetFiles) =>
         planned.Deleted * 100 > targetFiles * options.MaxPercent;
+
+    /// <summary>Whether a plan has more changes of the kind that was rejected.</summary>
+    public static bool Continues(HoldReason? rejected, Losses planned) =>
+        rejected switch
+        {
+            null => false,
+            HoldReason.MassOverwrite => planned.Total > 0,
+            HoldReason.Rollback => planned.Reverted + planned.Deleted > 0,
+            _ => planned.Deleted + planned.Emptied > 0,
+        };
 
     /// <param name="planned">What the plan takes from the target.</param>
     /// <param name="recent">What the target has lost within the window.</param>

@@ -102,15 +102,8 @@ internal sealed class BrakeCheck(
 
     private ulong ReplacementOf(Side side) => Digest.Of($"root {ends[side].Info.Replica}");
 
-    // The files that a restore writes after a rejection may be too few for the limit.
     private Losses RecentLosses(Side target) =>
-        _heldWith[target] != default ? _heldWith[target]
-        : context.Holds.HasRejectedRollback(ends[target.Other()].Name)
-            ? ends[target].Slot.Losses.Read() with
-            {
-                Reverted = Brake.MinRollback,
-            }
-        : ends[target].Slot.Losses.Read();
+        _heldWith[target] != default ? _heldWith[target] : ends[target].Slot.Losses.Read();
 
     private bool HoldsReplacedRoot(List<PlanItem> plan, Side target, bool isUnrelated, int generation)
     {
@@ -144,6 +137,15 @@ internal sealed class BrakeCheck(
         var items = plan.FindAll(item => item.Target == target && item.Loss != Loss.None);
         var (planned, recent) = (LossesOf(items, target), RecentLosses(target));
         var (files, sourceFiles) = (ends[target].State.Files, ends[target.Other()].State.Files);
+        if (
+            Brake.Check(context.Options.Brake, planned, recent, files, sourceFiles) is null
+            && Brake.Continues(context.Holds.RecentRejectionOf(ends[target.Other()].Name), planned)
+        )
+        {
+            // The rest of a rejected change may be too small for any limit.
+            recent = Losses.OverLimit;
+        }
+
         if (Brake.Check(context.Options.Brake, planned, recent, files, sourceFiles) is not { } reason)
             return false;
 

@@ -77,12 +77,16 @@ internal sealed class CursorStore
         CancellationToken cancellationToken
     )
     {
-        var stored = await Task.WhenAll(
-            Sides.Both.Select(side =>
-                ends[side].Endpoint.ReadCursorAsync(KeyOf(context, ends[side.Other()]), cancellationToken)
-            )
-        );
-        return new(context, ends, new(Cursor.Decode(stored[0]), Cursor.Decode(stored[1])));
+        var stored = await Task.WhenAll(Sides.Both.Select(side => ReadAsync(ends[side], ends[side.Other()])));
+        return new(context, ends, new(stored[0], stored[1]));
+
+        async Task<Cursor?> ReadAsync(Connection own, Connection peer) =>
+            Cursor.Decode(await own.Endpoint.ReadCursorAsync(KeyOf(context, peer), cancellationToken))
+            ?? (
+                FormerKeyOf(context, own, peer) is { } key
+                    ? Cursor.Decode(await own.Endpoint.ReadCursorAsync(key, cancellationToken))
+                    : null
+            );
     }
 
     /// <summary>Whether a side has synced with the other one's index before, as a disk that is rotated has.</summary>
@@ -140,6 +144,13 @@ internal sealed class CursorStore
         peer.Slot.Membership is { } membership ? $"member:{membership}"
         : context.Options.Endpoints.Count == 2 ? OnlyPeer
         : $"peer:{peer.Name}";
+
+    // Without a membership, the key changes when a third endpoint joins or leaves.
+    private static string? FormerKeyOf(SessionContext context, Connection own, Connection peer) =>
+        (own.Slot.Membership ?? peer.Slot.Membership) is not null ? null
+        : context.Options.Endpoints.Count == 2 ? $"peer:{peer.Name}"
+        : context.Options.Endpoints.Count(endpoint => endpoint.Membership is null) == 2 ? OnlyPeer
+        : null;
 
     private static ulong PlaceOf(Connection end) => Digest.Of($"{end.Description.DiskId} {end.Description.Root}");
 

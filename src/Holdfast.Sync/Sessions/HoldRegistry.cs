@@ -1,4 +1,5 @@
 using System.Globalization;
+using Holdfast.Sync.Reconciling;
 
 namespace Holdfast.Sync.Sessions;
 
@@ -12,7 +13,7 @@ internal sealed class HoldRegistry(SessionContext context)
 
     private readonly Lock _gate = new();
     private readonly Dictionary<Route, HeldPlan> _holds = [];
-    private readonly Dictionary<string, TimeSpan> _rejectedRollbacks = [];
+    private readonly Dictionary<string, (HoldReason Reason, TimeSpan At)> _rejections = [];
     private volatile (HashSet<ulong> Changes, bool IsConfirmed)[] _decisions = [];
     private int _generation;
 
@@ -26,12 +27,14 @@ internal sealed class HoldRegistry(SessionContext context)
 
     public bool IsRejected(ulong change) => Find(change) == false;
 
-    /// <summary>Whether a rollback of an endpoint was rejected so recently that its restore may still run.</summary>
-    public bool HasRejectedRollback(string source)
+    /// <summary>Returns why an endpoint's changes were held, if they were rejected within the window.</summary>
+    public HoldReason? RecentRejectionOf(string source)
     {
         lock (_gate)
-            return _rejectedRollbacks.TryGetValue(source, out var at)
-                && context.Now - at <= context.Options.Brake.Window;
+            return
+                _rejections.TryGetValue(source, out var last) && context.Now - last.At <= context.Options.Brake.Window
+                ? last.Reason
+                : null;
     }
 
     public SyncHold? HoldOf(Route route)
@@ -88,16 +91,18 @@ internal sealed class HoldRegistry(SessionContext context)
             var matches = _holds.Where(held => held.Value.Hold.Id == id).ToList();
             if (matches.Count == 0)
                 return false;
-            if (!confirm && matches[0].Value.Hold.Reason == Reconciling.HoldReason.ReplacedRoot)
+            if (!confirm && matches[0].Value.Hold.Reason == HoldReason.ReplacedRoot)
                 return false;
 
             var (hold, changes, _) = matches[0].Value;
             if (confirm)
-                _rejectedRollbacks.Remove(hold.Source);
-            else if (hold.Reason == Reconciling.HoldReason.Rollback)
-                _rejectedRollbacks[hold.Source] = context.Now;
-            if (!confirm)
+                _rejections.Remove(hold.Source);
+            else
+            {
+                _rejections[hold.Source] = (hold.Reason, context.Now);
                 changes.UnionWith(matches.SelectMany(held => held.Value.LaterDeletions));
+            }
+
             _decisions = [(changes, confirm), .. _decisions.Take(MaxDecisions - 1)];
             foreach (var (route, _) in matches)
             {

@@ -34,7 +34,7 @@ public sealed record SyncHold
     /// <summary>Gets how many files the destination lost shortly before. They count against the limits too.</summary>
     public long EarlierLosses { get; init; }
 
-    /// <summary>Gets whether it is held because a rejection was interrupted.</summary>
+    /// <summary>Gets whether it is held only because more of the same changes were rejected.</summary>
     public bool FollowsRejection { get; init; }
 
     /// <summary>Gets how many files the destination has.</summary>
@@ -81,7 +81,7 @@ public sealed record SyncHold
         );
 
     private string History =>
-        FollowsRejection ? " It was interrupted while it undid rejected changes."
+        FollowsRejection ? " It continues changes that were rejected."
         : EarlierLosses > 0 ? $" It deleted or overwrote {EarlierLosses} there shortly before."
         : "";
 }

@@ -163,6 +163,26 @@ public sealed class BrakeTests
     }
 
     [Fact]
+    public void Deletions_that_go_on_after_a_rejection_are_held_but_edits_pass()
+    {
+        using var sync = Synced(SyncRule.MultiWay, files: 100);
+        var session = sync.Watch();
+        SimulatedSync.Delete(sync.A, "d", 0, 60);
+        sync.Wait(5);
+        Assert.True(session.Reject(session.Status.Hold!.Id));
+        sync.Wait(10);
+        sync.Write(sync.A, "d", 99, 1, size: 20);
+        sync.Wait(5);
+        Assert.Equal(sync.A.List(), sync.B.List());
+
+        SimulatedSync.Delete(sync.A, "d", 60, 2);
+        sync.Wait(3600);
+
+        Assert.Equal((2, true), (session.Status.Hold?.Deletions, session.Status.Hold?.FollowsRejection));
+        Assert.Equal(100, sync.B.State.Files);
+    }
+
+    [Fact]
     public void The_rest_of_an_interrupted_rejection_is_held_again()
     {
         // The symlinks return at once, and the file takes 100 seconds.

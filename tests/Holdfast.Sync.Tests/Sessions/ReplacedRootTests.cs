@@ -62,6 +62,19 @@ public sealed class ReplacedRootTests : IDisposable
     }
 
     [Fact]
+    public async Task An_endpoint_is_still_known_after_a_third_one_has_left()
+    {
+        A.WriteMany("doc", 20, "text");
+        await _sync.SyncAsync(SyncRule.MultiWay, A, B, C);
+        B.Delete("");
+        B.WriteMany("photo", 20, "image");
+
+        var held = await Assert.ThrowsAsync<SyncHeldException>(() => _sync.SyncAsync(SyncRule.MultiWay));
+
+        Assert.Equal((true, 0), (held.Hold.IsUnrelated, A.Count("image")));
+    }
+
+    [Fact]
     public async Task A_folder_that_lost_its_index_is_recognized_by_its_files()
     {
         A.WriteMany("doc", 20, "text");
