@@ -42,7 +42,7 @@ internal static class RoleWait
                     {
                         if (status.Syncs.Contains(name))
                         {
-                            await PollSyncAsync(run, name, reached, sentence => last[name] = sentence, either.Token);
+                            await PollSyncAsync(run, name, IsSyncDone, either.Token);
                             continue;
                         }
 
@@ -58,8 +58,7 @@ internal static class RoleWait
                         }
 
                         if (role is null && seen.Contains(name)) throw Gone(name);
-                        if (role is { Phase: PlacementPhase.Failed } && Epoch.Parse(role.Epoch) != before) throw Failed(failed = role);
-                        if (role is not null && missed?.Invoke(role) is { } instead) throw instead;
+                        if (role is not null) ThrowIfMissed(role);
                         if (role is not null) seen.Add(name);
                         if (role is { Blocked: true }) waits ??= role;
                         left++;
@@ -83,23 +82,33 @@ internal static class RoleWait
         {
             throw Blocked(blocked);
         }
+
+        bool IsSyncDone(RoleSummary sync)
+        {
+            last[sync.Name] = StatusChanges.RoleSentence(sync);
+            if (reached(sync)) return true;
+            ThrowIfMissed(sync);
+            return false;
+        }
+
+        void ThrowIfMissed(RoleSummary role)
+        {
+            if (role.Phase == PlacementPhase.Failed && Epoch.Parse(role.Epoch) != before) throw Failed(failed = role);
+            if (missed?.Invoke(role) is { } instead) throw instead;
+        }
     }
 
     // The status stream has only the names of syncs.
     private static async Task PollSyncAsync(
         Invocation run,
         string name,
-        Func<RoleSummary?, bool> reached,
-        Action<string> onState,
+        Func<RoleSummary, bool> isDone,
         CancellationToken cancellationToken
     )
     {
         var get = RoleApi.Get.At(name);
-        while ((await run.Agent.CallAsync(get, cancellationToken)).Summary is var sync && !reached(sync))
-        {
-            onState(StatusChanges.RoleSentence(sync));
+        while (!isDone((await run.Agent.CallAsync(get, cancellationToken)).Summary))
             await Task.Delay(SyncPollInterval, run.Surroundings.Time, cancellationToken);
-        }
     }
 
     private static HoldfastException Gone(string name) =>
