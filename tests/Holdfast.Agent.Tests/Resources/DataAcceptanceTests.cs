@@ -37,6 +37,9 @@ public sealed class DataAcceptanceTests
 
         var other = Restored("lost").Empty("a").Standby("b").Empty("c");
         Assert.Contains("expects database lost", other.WaitingOf("db").Sentence);
+        var accepted = Accept(other, "postgres", new());
+        Assert.Equal("system", Assert.Single(accepted.View.ExpectedDatabase(Db)!.Ids));
+        Assert.Equal("b", accepted.NextOwner());
     }
 
     [Fact]
