@@ -1,6 +1,7 @@
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Roles;
+using Holdfast.Cluster.Syncs;
 using Holdfast.Configuration;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
@@ -43,7 +44,10 @@ internal static class RestoreTarget
         // An interrupted restore leaves the backup's own roles, and the console runs a rebuild as a job.
         bool MayExist(RoleSpec role) =>
             role.Name == ManagementRole.Name
-            || role == wanted.Roles.GetValueOrDefault(role.Name).Value
+            || (
+                wanted.Roles.GetValueOrDefault(role.Name).Value is { } saved
+                && role == SyncMemberships.Assign(role, saved, view.Settings?.Format ?? 0)
+            )
             || (role.IsJobOnly() && role.Resources[0].Text("run") == RecoverJob.Kind.Name)
             || (isRepeated && (role.IsJobOnly() || role.Desired == DesiredState.Offline));
     }

@@ -13,6 +13,7 @@ using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Roles;
+using Holdfast.Cluster.Syncs;
 using Holdfast.Cluster.Upgrades;
 using Holdfast.Configuration;
 using Holdfast.Configuration.Jobs;
@@ -28,8 +29,9 @@ internal sealed class Declaring(NodeName self, ClusterOperations operations, ILe
 {
     private const string FileName = "declaration";
 
-    /// <summary>Gets or sets what tests the endpoints of changed syncs. It returns warnings, or throws.</summary>
-    public Func<IReadOnlyList<RoleSpec>, CancellationToken, Task<IReadOnlyList<string>>>? CheckSyncs { get; set; }
+    /// <summary>Gets or sets the check of changed syncs, which needs the sync feature.</summary>
+    public SyncChangeCheck CheckSyncs { get; set; } =
+        (_, _) => throw new InvalidOperationException("This agent has no sync feature.");
 
     /// <summary>Asks each member of a database for the major version that it would run.</summary>
     public Task<Dictionary<NodeName, int?>> FindPostgresVersionsAsync(RoleSpec role, CancellationToken cancellationToken) =>
@@ -92,7 +94,7 @@ internal sealed class Declaring(NodeName self, ClusterOperations operations, ILe
         }
 
         var resynced = changed.Where(role => role.After.Sync is not null && role.After.Sync != role.Before?.Sync);
-        if (CheckSyncs is not null && resynced.Select(role => role.After).ToList() is { Count: > 0 } tested)
+        if (resynced.Select(role => (role.Before, role.After)).ToList() is { Count: > 0 } tested)
             notes.AddRange(await CheckSyncs(tested, cancellationToken));
         notes.AddRange(changed.SelectMany(role => Resources.Vaults.FleetServerType.Warnings(role.Before, role.After)));
         if (!dryRun && changed.Count + changedCalendars.Count > 0) await operations.DeclareAsync(writes, cancellationToken, changedCalendars);

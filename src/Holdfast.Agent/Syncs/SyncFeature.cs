@@ -7,6 +7,7 @@ using Holdfast.Agent.Scheduling;
 using Holdfast.Agent.Status;
 using Holdfast.Cluster.Calendars;
 using Holdfast.Cluster.Roles;
+using Holdfast.Cluster.Syncs;
 using Holdfast.Cluster.Upgrades;
 using Holdfast.Configuration;
 using Holdfast.Contracts.Helpers.Syncs;

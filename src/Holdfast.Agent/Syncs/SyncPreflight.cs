@@ -1,5 +1,6 @@
 using Holdfast.Agent.Declarations;
 using Holdfast.Cluster.Roles;
+using Holdfast.Cluster.Syncs;
 using Holdfast.Configuration;
 using Holdfast.Contracts.Helpers.Syncs;
 using Holdfast.Contracts.Syncs;
@@ -9,6 +10,9 @@ namespace Holdfast.Agent.Syncs;
 /// <summary>Compares a sync with what its endpoints have, for <c>sync test</c>, an apply and its dry run.</summary>
 internal sealed class SyncPreflight(SyncTrials trials, TimeProvider time)
 {
+    private const string MoveFirst =
+        "A new endpoint would pass this one's files on unchecked. Move it first, and add endpoints in a later apply.";
+
     // For all syncs of a file together. A client waits 30 seconds for an apply.
     private static readonly TimeSpan ApplyLimit = TimeSpan.FromSeconds(10);
 
@@ -30,9 +34,9 @@ internal sealed class SyncPreflight(SyncTrials trials, TimeProvider time)
     }
 
     /// <summary>Tests the syncs that an apply changes, and returns a warning for each check that fails.</summary>
-    /// <exception cref="HoldfastException">An account cannot open its endpoint's state.</exception>
+    /// <exception cref="HoldfastException">An account cannot open its state, or a hold would be bypassed.</exception>
     public async Task<IReadOnlyList<string>> CheckChangesAsync(
-        IReadOnlyList<RoleSpec> syncs,
+        IReadOnlyList<(RoleSpec? Before, RoleSpec After)> changes,
         CancellationToken cancellationToken
     )
     {
@@ -40,7 +44,7 @@ internal sealed class SyncPreflight(SyncTrials trials, TimeProvider time)
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         List<SpecProblem> refusals = [];
         List<string> warnings = [];
-        foreach (var sync in syncs)
+        foreach (var (before, sync) in changes)
         {
             try
             {
@@ -53,6 +57,11 @@ internal sealed class SyncPreflight(SyncTrials trials, TimeProvider time)
                         // An endpoint may well be away or not prepared yet, and the brake asks before it acts.
                         if (check.Name == SyncCheck.State)
                             refusals.Add(new(path, check.Message));
+                        else if (
+                            check.Name == SyncCheck.Data
+                            && SyncMemberships.ExposesMove(before, sync, test.Endpoint)
+                        )
+                            refusals.Add(new(path, $"{MoveFirst} {check.Message}"));
                         else
                             warnings.Add($"{path}: {check.Message}");
                     }

@@ -17,6 +17,9 @@ public sealed record SyncCheck(string Name, bool Passed, string Message)
 {
     /// <summary>The check that the account can open the endpoint's index. An apply is refused if it fails.</summary>
     public const string State = "state";
+
+    /// <summary>The check that the brake would not hold the next run.</summary>
+    public const string Data = "data";
 }
 
 /// <param name="Counts">The number of changes for each action.</param>

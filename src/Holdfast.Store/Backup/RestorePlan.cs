@@ -4,6 +4,7 @@ using Holdfast.Cluster;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Roles;
+using Holdfast.Cluster.Syncs;
 using Holdfast.Store.Registry;
 
 namespace Holdfast.Store.Backup;
@@ -67,8 +68,9 @@ public static class RestorePlan
     {
         foreach (var (key, value) in wanted.Where(record => Covers(record.Key, intoAnother))) RequireReadable(key, value);
         var steps = ImmutableArray.CreateBuilder<RestoreStep>();
-        foreach (var (key, value) in wanted.Where(record => Covers(record.Key, intoAnother)))
+        foreach (var (key, saved) in wanted.Where(record => Covers(record.Key, intoAnother)))
         {
+            var value = WithMemberships(key, saved, present);
             if (!present.Records.TryGetValue(key, out var now)) steps.Add(new(key, RestoreAction.Create, 0, value));
             else if (key == RegistryKeys.RecoveryKey) continue; // The backup's key may be the one that was lost.
             else if (WithRestarts(value, now) is var next && !now.Value.Span.SequenceEqual(next.Span)) steps.Add(new(key, RestoreAction.Change, now.Revision, next));
@@ -98,6 +100,18 @@ public static class RestorePlan
             return present.Records.ContainsKey(placement) ? transaction // The tombstone of an earlier role of this name: its epochs go on.
                 : new([.. transaction.Conditions, new(placement, 0)], [.. transaction.Writes, new(placement, RegistryJson.Encode(Placement.Unplaced(role), RegistryJson.Default.Placement))]);
         }
+    }
+
+    // An endpoint that has left its sync since the backup must join again with a first run.
+    private static ReadOnlyMemory<byte> WithMemberships(string key, ReadOnlyMemory<byte> value, StoreView present)
+    {
+        if (!key.StartsWith(RegistryKeys.Roles, StringComparison.Ordinal)) return value;
+        if (RegistryJson.Decode(value, RegistryJson.Default.RoleSpec) is not { Sync: not null } saved) return value;
+        var settings = present.Records[RegistryKeys.Settings].Value;
+        var format = RegistryJson.Decode(settings, RegistryJson.Default.ClusterSettings).Format;
+        var stored = present.Records.TryGetValue(key, out var record) ? Read(record) : null;
+        var next = SyncMemberships.Assign(stored, saved, format);
+        return next == saved ? value : RegistryJson.Encode(next, RegistryJson.Default.RoleSpec);
     }
 
     // How often somebody had a resource restarted is no configuration: to go back in that would restart it once more.

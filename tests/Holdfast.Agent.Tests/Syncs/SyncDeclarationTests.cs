@@ -115,7 +115,10 @@ public sealed class SyncDeclarationTests
                 node.Leash,
                 Channel.CreateUnbounded<LeashEvent>().Reader
             );
-            var declaring = new Declaring(node.Name, operations, leash, LonelyPeers.Instance, null);
+            var declaring = new Declaring(node.Name, operations, leash, LonelyPeers.Instance, null)
+            {
+                CheckSyncs = (_, _) => Task.FromResult<IReadOnlyList<string>>([]),
+            };
             var files = Declared(
                 "name: files\ndesired: offline\nresources: { d: { type: disk, device: /dev/none, target: /mnt/f } }"
             );

@@ -1,8 +1,12 @@
+using System.Collections.Immutable;
 using System.Text;
 using Holdfast.Agent.Declarations;
 using Holdfast.Cluster.Roles;
+using Holdfast.Cluster.Settings;
 using Holdfast.Cluster.Syncs;
 using Holdfast.Cluster.Upgrades;
+using Holdfast.Store;
+using Holdfast.Store.Backup;
 using Holdfast.Store.Registry;
 
 namespace Holdfast.Agent.Tests.Syncs;
@@ -48,6 +52,36 @@ public sealed class SyncMembershipsTests
         var warning = Assert.Single(SyncMemberships.Warnings(Declare("/y"), applied, Format - 1));
         Assert.Contains("left at e2,", warning, StringComparison.Ordinal);
         Assert.Empty(SyncMemberships.Warnings(Declare("/y"), applied, Format));
+    }
+
+    [Fact]
+    public void A_restored_configuration_does_not_revive_a_membership()
+    {
+        var saved = SyncMemberships.Assign(null, Declare("/y", "/z"), Format);
+        var current = SyncMemberships.Assign(saved, Declare("/y"), Format);
+        var settings = new ClusterSettings
+        {
+            Id = "c1",
+            Name = "office",
+            Profile = "lan",
+            Generation = 1,
+            Format = Format,
+        };
+        var key = RegistryKeys.Role(saved.Name);
+        var records = ImmutableSortedDictionary<string, StoreRecord>
+            .Empty.Add(key, new(key, Encode(current), 1))
+            .Add(
+                RegistryKeys.Settings,
+                new(RegistryKeys.Settings, RegistryJson.Encode(settings, RegistryJson.Default.ClusterSettings), 1)
+            );
+        var backup = ImmutableSortedDictionary<string, ReadOnlyMemory<byte>>.Empty.Add(key, Encode(saved));
+
+        var step = Assert.Single(RestorePlan.Steps(backup, new("store", 1, records)));
+
+        var restored = RegistryJson.Decode(step.Value!.Value, RegistryJson.Default.RoleSpec);
+        Assert.Equal([true, true, false], Ids(saved).Zip(Ids(restored), (before, after) => before == after));
+
+        static ReadOnlyMemory<byte> Encode(RoleSpec role) => RegistryJson.Encode(role, RegistryJson.Default.RoleSpec);
     }
 
     private static IEnumerable<string?> Ids(RoleSpec role) => role.Sync!.Endpoints.Select(one => one.Membership);

@@ -87,6 +87,13 @@ public sealed class SyncChangeTests(DevService dev) : IClassFixture<DevService>,
         for (var index = 0; index < SyncFolders.Reports; index++)
             File.WriteAllText(Path.Join(other, $"photo{index}"), $"photo {index}");
 
+        if (rule == "rule: multi-way")
+        {
+            var third = Directory.CreateDirectory(Path.Join(_folders.Root, "third")).FullName;
+            Declare(rule, hq: other, more: $"third: {{ node: {_node}, path: {third} }},");
+            Assert.Contains("add endpoints in a later apply", await RunAsync(2, "apply"));
+        }
+
         Declare(rule, hq: other);
 
         Assert.Matches("hq .* data +failed", await RunAsync(5, "sync", "test"));
@@ -97,12 +104,18 @@ public sealed class SyncChangeTests(DevService dev) : IClassFixture<DevService>,
         Assert.False(File.Exists(_folders.Branch("photo0")));
     }
 
-    private void Declare(string rule, string? user = null, string name = "projects", string? hq = null) =>
+    private void Declare(
+        string rule,
+        string? user = null,
+        string name = "projects",
+        string? hq = null,
+        string more = ""
+    ) =>
         File.WriteAllText(
             Declaration,
             $$"""
             { kind: Sync, name: {{name}}, {{rule}}, user: {{user ?? Environment.UserName}}, endpoints: {
-              hq: { node: {{_node}}, path: {{hq ?? _folders.Hq()}} },
+              hq: { node: {{_node}}, path: {{hq ?? _folders.Hq()}} }, {{more}}
               branch: { node: {{_node}}, path: {{_folders.Branch()}} } } }
             """
         );

@@ -60,7 +60,7 @@ internal sealed class TrialWorker(AgentConnection agent, TimeProvider time)
     /// <summary>Asks the brake about the next run. A test does not wait for the scan of a large tree.</summary>
     private async Task<(string Endpoint, SyncCheck Check)> CheckPlanAsync(CancellationToken cancellationToken)
     {
-        const string Name = "data";
+        const string Name = SyncCheck.Data;
         var (sync, first) = (agent.Session.Value.Sync, agent.Session.Value.Peers[0].Name);
         using var timeout = new CancellationTokenSource(PlanLimit, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);

@@ -1,12 +1,13 @@
 using Holdfast.Cluster.Roles;
-using Holdfast.Cluster.Syncs;
 
-namespace Holdfast.Agent.Declarations;
+namespace Holdfast.Cluster.Syncs;
 
 /// <summary>Gives each endpoint that joins a sync a new membership, and carries the others over (ADR 171).</summary>
-internal static class SyncMemberships
+public static class SyncMemberships
 {
+    /// <summary>Returns the declared role with the membership of each endpoint.</summary>
     /// <param name="stored">The role of that name in the store, if there is one.</param>
+    /// <param name="declared">The role from a file or a backup. Its own memberships are not trusted.</param>
     /// <param name="format">The cluster's record format.</param>
     public static RoleSpec Assign(RoleSpec? stored, RoleSpec declared, int format)
     {
@@ -43,6 +44,15 @@ internal static class SyncMemberships
                 + "To get a first run instead, run 'holdfast cluster upgrade --finish' before you add endpoints.";
         }
     }
+
+    /// <summary>
+    /// Whether a change moves an endpoint and adds another. The new one has no history, so it would pass on whatever
+    /// is at the moved one, around the brake.
+    /// </summary>
+    public static bool ExposesMove(RoleSpec? stored, RoleSpec declared, string endpoint) =>
+        declared.Sync is { Mode: SyncMode.MultiWay, Endpoints: var all }
+        && all.Any(one => Find(stored, one) is null)
+        && all.Any(one => one.Name == endpoint && Find(stored, one) is { } known && PlaceOf(known) != PlaceOf(one));
 
     private static SyncEndpointSpec? Find(RoleSpec? stored, SyncEndpointSpec endpoint) =>
         stored is { Deleting: false, Sync: { } sync }
