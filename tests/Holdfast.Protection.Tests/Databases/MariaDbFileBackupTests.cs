@@ -34,6 +34,7 @@ public sealed class MariaDbFileBackupTests
         await using var lab = await CreateAsync();
         var (data, socket) = (lab.PathOf("data"), $"--socket={lab.PathOf("socket")}");
         string[] settings = ["--no-defaults", "--user=nobody", $"--datadir={data}", "--innodb-log-file-size=4M"];
+        settings = [.. settings, $"--tmpdir={lab.PathOf("")}"];
         PostgresServer.Run("chown", "nobody", lab.PathOf(""));
         PostgresServer.Run(
             "mariadb-install-db",

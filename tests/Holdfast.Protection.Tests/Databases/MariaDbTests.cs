@@ -17,7 +17,10 @@ public sealed class MariaDbTests : IDisposable
     private string Socket => _folder + "/socket";
 
     private string[] Settings =>
-        ["--innodb-page-size=8k", "--lower-case-table-names=1", "--innodb-undo-tablespaces=2", $"--innodb-undo-directory={_folder}/far"];
+        [
+            "--innodb-page-size=8k", "--lower-case-table-names=1", "--innodb-undo-tablespaces=2",
+            $"--innodb-undo-directory={_folder}/far", $"--tmpdir={_folder}",
+        ];
 
     [Fact]
     public async Task A_running_server_is_backed_up_proved_and_one_table_written_out()

@@ -27,6 +27,7 @@ internal sealed class BinlogServer(string engine, string data) : IDisposable
             "--no-defaults",
             "--user=nobody",
             "--datadir=" + data,
+            "--tmpdir=" + Path.GetDirectoryName(data), // A starting server deletes every temporary table there.
             IsMySql ? "--innodb-redo-log-capacity=16M" : "--innodb-log-file-size=16M",
         ];
 
