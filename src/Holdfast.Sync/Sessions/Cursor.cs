@@ -32,6 +32,9 @@ internal sealed record Cursor(
     /// <summary>Gets a digest of the peer's path and file system; 0 if it was not recorded.</summary>
     public ulong PeerPlace { get; init; }
 
+    /// <summary>Gets whether a one-way sync has passed over rejected changes, which a full comparison finds.</summary>
+    public bool SkipsRejected { get; init; }
+
     /// <summary>Returns null for anything unreadable, which only costs a full comparison.</summary>
     public static Cursor? Decode(ReadOnlyMemory<byte> bytes)
     {
@@ -74,6 +77,7 @@ internal sealed record Cursor(
                     OwnLosses = cursor.OwnLosses with { Reverted = reader.ReadUInt32() },
                     PeerLosses = cursor.PeerLosses with { Reverted = reader.ReadUInt32() },
                     PeerPlace = reader.ReadUInt64(),
+                    SkipsRejected = reader.ReadBoolean(),
                 };
         }
         catch (Exception exception) when (exception is IOException or FormatException)
@@ -107,6 +111,7 @@ internal sealed record Cursor(
         writer.Write(uint.CreateSaturating(OwnLosses.Reverted));
         writer.Write(uint.CreateSaturating(PeerLosses.Reverted));
         writer.Write(PeerPlace);
+        writer.Write(SkipsRejected);
         return stream.ToArray();
     }
 

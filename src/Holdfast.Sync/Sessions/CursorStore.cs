@@ -27,6 +27,7 @@ internal sealed class CursorStore
     private readonly ulong _settings;
     private long _generation;
     private bool _isStored;
+    private bool _skipsRejected;
 
     private CursorStore(SessionContext context, Pair<Connection> ends, Pair<Cursor?> loaded)
     {
@@ -50,6 +51,12 @@ internal sealed class CursorStore
             && RolledBack is null
         )
             (Position, Pending, _isStored) = (new(left.OwnSequence, left.PeerSequence), left.Pending, true);
+        if (Matching(Side.Left) is { SkipsRejected: true })
+        {
+            // By the next full comparison, the rejected changes may be too few for any limit.
+            _skipsRejected = _isStored;
+            Losses = _isStored ? Losses : Losses.With(Side.Right, Reconciling.Losses.OverLimit);
+        }
     }
 
     /// <summary>Gets the stored sequence numbers; zero if everything has to be compared.</summary>
@@ -106,7 +113,12 @@ internal sealed class CursorStore
         // With too many pending paths to list, the old position stands for them.
         if (pending.Sum(path => 2L + path.Bytes.Length) > MaxPendingBytes)
             (position, pending) = (Position, Pending);
-        if (_isStored && position == Position && losses == Losses && pending.ToHashSet().SetEquals(Pending))
+        var skipsRejected = _skipsRejected || _context.Holds.SkipsRejected;
+        if (
+            _isStored
+            && (position, losses, skipsRejected) == (Position, Losses, _skipsRejected)
+            && pending.ToHashSet().SetEquals(Pending)
+        )
             return;
 
         // Each write claims only what the other side already has, so a crash in between never looks like a rollback.
@@ -114,7 +126,7 @@ internal sealed class CursorStore
         await WriteAsync(Side.Left, 0);
         await WriteAsync(Side.Right, generation);
         await WriteAsync(Side.Left, generation);
-        (Position, Pending, Losses, _isStored) = (position, pending, losses, true);
+        (Position, Pending, Losses, _skipsRejected, _isStored) = (position, pending, losses, skipsRejected, true);
 
         Task WriteAsync(Side side, long peerGeneration)
         {
@@ -134,6 +146,7 @@ internal sealed class CursorStore
                 OwnLosses = losses[side],
                 PeerLosses = losses[side.Other()],
                 PeerPlace = PlaceOf(peer),
+                SkipsRejected = skipsRejected,
             };
             return own.Endpoint.WriteCursorAsync(KeyOf(_context, peer), cursor.Encode(), cancellationToken);
         }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Holdfast.Sync.Model;
 using Holdfast.Sync.Reconciling;
 
 namespace Holdfast.Sync.Sessions;
@@ -19,6 +20,9 @@ internal sealed class HoldRegistry(SessionContext context)
 
     /// <summary>Gets a number that grows with every decision.</summary>
     public int Generation => Volatile.Read(ref _generation);
+
+    /// <summary>Gets whether changes were rejected that stay at their source, because the sync is one-way.</summary>
+    public bool SkipsRejected { get; private set; }
 
     public static string IdOf(HashSet<ulong> changes) =>
         changes.Aggregate(0UL, (sum, change) => sum ^ change).ToString("x16", CultureInfo.InvariantCulture);
@@ -100,6 +104,7 @@ internal sealed class HoldRegistry(SessionContext context)
             else
             {
                 _rejections[hold.Source] = (hold.Reason, context.Now);
+                SkipsRejected = context.Options.Rule != SyncRule.MultiWay;
                 changes.UnionWith(matches.SelectMany(held => held.Value.LaterDeletions));
             }
 

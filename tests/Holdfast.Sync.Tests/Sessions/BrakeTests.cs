@@ -183,6 +183,25 @@ public sealed class BrakeTests
     }
 
     [Fact]
+    public void A_mirror_holds_rejected_deletions_again_when_it_compares_all_paths()
+    {
+        using var sync = Synced(SyncRule.Mirror, files: 14);
+        var session = sync.Watch();
+        SimulatedSync.Delete(sync.A, "d", 0, 11);
+        sync.Wait(5);
+        Assert.True(session.Reject(session.Status.Hold!.Id));
+        sync.Wait(10);
+        sync.StopWatching();
+        sync.Write(sync.A, "d", 0, 3, size: 20);
+        sync.RunOnce();
+
+        sync.Options = sync.Options with { Transfer = new(new([])) };
+
+        Assert.Equal(8, Assert.Throws<SyncHeldException>(sync.RunOnce).Hold.Deletions);
+        Assert.Equal(14, sync.B.State.Files);
+    }
+
+    [Fact]
     public void The_rest_of_an_interrupted_rejection_is_held_again()
     {
         // The symlinks return at once, and the file takes 100 seconds.
