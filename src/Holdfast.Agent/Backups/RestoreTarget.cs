@@ -1,3 +1,4 @@
+using Holdfast.Agent.Declarations;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Roles;
@@ -11,9 +12,27 @@ using Holdfast.Store.Registry;
 
 namespace Holdfast.Agent.Backups;
 
-/// <summary>Decides what a cluster may receive from the backup of a different cluster. Pure.</summary>
+/// <summary>Decides what a cluster may receive from a backup. Pure.</summary>
 internal static class RestoreTarget
 {
+    /// <summary>Refuses to give a database's role the definition of another database of that name.</summary>
+    /// <exception cref="HoldfastException">Code <c>declaration.invalid</c>.</exception>
+    public static void RequireSameDatabases(ClusterView backup, ClusterView present)
+    {
+        var conflicts =
+            from role in present.Roles.Values.Select(one => one.Value)
+            where !role.Deleting && backup.Roles.ContainsKey(role.Name)
+            from problem in DatabaseChanges.ValidateIdentity(role, backup.Roles[role.Name].Value)
+            select (role.Name, problem);
+        if (conflicts.ToList() is [var (name, first), ..])
+            throw new HoldfastException(
+                ErrorKind.Invalid,
+                "declaration.invalid",
+                $"The backup's role {name} is not the present database. {first.Path}: {first.Message}",
+                $"Nothing was changed. Run 'holdfast role delete {name}', which keeps its data, and restore again."
+            );
+    }
+
     /// <exception cref="HoldfastException">Code <c>restore.not-empty</c>.</exception>
     public static void RequireEmpty(ClusterBackup backup, StoreView present)
     {

@@ -37,26 +37,12 @@ internal static class DatabaseChanges
             );
         }
 
-        if (before is not null && old?.Replication.Resource != next?.Replication.Resource)
-        {
-            yield return new(
-                $"{root}.resources",
-                "a postgresql resource cannot be added to, renamed in or removed from an existing role. "
-                    + "Delete the role, which keeps its data, and create it again."
-            );
+        if (before is null)
             yield break;
-        }
-
-        if (before is null || old is null || next is null)
+        foreach (var problem in ValidateIdentity(before, after))
+            yield return problem;
+        if (old is null || next is null || old.Replication.Resource != next.Replication.Resource)
             yield break;
-
-        foreach (var (key, value) in FixedKeysChanged(old, next, before.PossibleOwners.Intersect(after.PossibleOwners)))
-        {
-            yield return new(
-                $"{root}.resources.{next.Replication.Resource}.{key}",
-                $"cannot change after the database is created; it is {value}."
-            );
-        }
 
         foreach (var (name, running) in ResumeRules.AreSupported(view) ? [] : LoweredLimits(old, next, view))
         {
@@ -88,9 +74,39 @@ internal static class DatabaseChanges
         {
             yield return new(
                 $"{root}.possible-owners",
-                $"omits {primary}, the primary. Move the role first: holdfast role move {after.Name}"
+                before.PossibleOwners.Intersect(after.PossibleOwners).Select(node => node.Value).FirstOrDefault()
+                    is { } staying
+                    ? $"omits {primary}, the primary. Move the role first: "
+                        + $"holdfast role move {after.Name} --to {staying}"
+                    : $"omits {primary}, the primary, and every other member. First add the new members, "
+                        + "then move the role to one of them, and then remove the old ones."
             );
         }
+    }
+
+    /// <summary>Refuses a change that would make the role mean another database than the one that runs.</summary>
+    public static IEnumerable<SpecProblem> ValidateIdentity(RoleSpec before, RoleSpec after)
+    {
+        var (root, old, next) = ($"roles.{after.Name}", PostgresSettings.Find(before), PostgresSettings.Find(after));
+        if (old?.Replication.Resource != next?.Replication.Resource)
+        {
+            return
+            [
+                new(
+                    $"{root}.resources",
+                    "a postgresql resource cannot be added to, renamed in or removed from an existing role. "
+                        + "Delete the role, which keeps its data, and create it again."
+                ),
+            ];
+        }
+
+        return old is null || next is null
+            ? []
+            : from change in FixedKeysChanged(old, next, before.PossibleOwners.Intersect(after.PossibleOwners))
+            select new SpecProblem(
+                $"{root}.resources.{next.Replication.Resource}.{change.Key}",
+                $"cannot change after the database is created; it is {change.Value}."
+            );
     }
 
     /// <summary>The effects that the changed keys alone do not show.</summary>

@@ -3,6 +3,7 @@ using Holdfast.Cluster.Data;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Roles;
+using Holdfast.Cluster.Syncs;
 using Holdfast.Store.Registry;
 
 namespace Holdfast.Store.Backup;
@@ -31,9 +32,11 @@ public sealed class RestoreGuards(ClusterView backup, StoreView present, bool in
     public IEnumerable<RoleSpec> StoppedRoles =>
         Roles.Where(role => intoAnother && role.Desired == DesiredState.Online && HasData(role));
 
-    /// <summary>Gets the jobs and syncs that are created as paused.</summary>
+    /// <summary>Gets the jobs and syncs that are restored as paused.</summary>
     public IEnumerable<RoleSpec> PausedJobs =>
-        NewRoles.Where(role => intoAnother && role.Resources.Any(one => one.Type == JobRoles.ResourceType));
+        intoAnother
+            ? NewRoles.Where(role => role.Resources.Any(one => one.Type == JobRoles.ResourceType))
+            : Roles.Where(IsChangedSync);
 
     private IEnumerable<RoleSpec> Roles => backup.Roles.Values.Select(role => role.Value);
 
@@ -66,6 +69,24 @@ public sealed class RestoreGuards(ClusterView backup, StoreView present, bool in
 
     private static bool HasData(RoleSpec role) => role.Resources.Any(one => !TypesWithoutData.Contains(one.Type));
 
+    // The folders have moved on since the backup, and an earlier rule or source would overwrite them unchecked.
+    private bool IsChangedSync(RoleSpec role)
+    {
+        if (role.Sync is null)
+            return false;
+        var stored = present.Records.GetValueOrDefault(RegistryKeys.Role(role.Name)) is { } record
+            ? RestorePlan.Read(record)
+            : null;
+        return stored is not { Deleting: false }
+            || (stored.Desired, role.Desired) is (DesiredState.Offline, DesiredState.Online)
+            || stored.Sync != SyncMemberships.Assign(stored, role, SyncEndpointSpec.MembershipFormat).Sync;
+    }
+
+    private JobLedger LedgerOf(RoleSpec job, DateTimeOffset now) =>
+        present.Records.TryGetValue(RegistryKeys.Ledger(job.Name), out var record) && !NewRoles.Contains(job)
+            ? RegistryJson.Decode(record.Value, RegistryJson.Default.JobLedger)
+            : JobLedger.New(job.Name, now);
+
     private IEnumerable<StoreWrite> ExpectData()
     {
         var created = NewRoles.Select(role => role.Name).ToHashSet();
@@ -88,7 +109,7 @@ public sealed class RestoreGuards(ClusterView backup, StoreView present, bool in
     // A pause, unlike a stop, survives applying the job's policy again.
     private IEnumerable<StoreWrite> PauseJobs(DateTimeOffset now) =>
         from job in PausedJobs
-        let ledger = JobLedger.New(job.Name, now) with
+        let ledger = LedgerOf(job, now) with
         {
             Hold = new(now, "the cluster was restored from a backup"),
         }

@@ -132,7 +132,7 @@ public static class RestorePlan
         return spec.Deleting ? default(ReadOnlyMemory<byte>?) : RegistryJson.Encode(spec with { Desired = DesiredState.Offline, Deleting = true }, RegistryJson.Default.RoleSpec);
     }
 
-    private static RoleSpec? Read(StoreRecord role)
+    internal static RoleSpec? Read(StoreRecord role)
     {
         try
         {

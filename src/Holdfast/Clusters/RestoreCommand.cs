@@ -82,7 +82,10 @@ internal static class RestoreCommand
         if (restored.StoppedRoles is [_, ..] roles)
             report.Warn($"No data is restored, so these roles are restored as stopped: {string.Join(", ", roles)}. "
                 + "Start those whose data has survived, or restore it with 'holdfast recover cluster'.");
-        if (restored.PausedJobs is [_, ..] jobs)
+        if (restored is { Another: false, PausedJobs: [_, ..] syncs })
+            report.Warn($"These syncs change, so they are restored as paused: {string.Join(", ", syncs)}. "
+                + "Check each with 'holdfast sync test' and 'holdfast sync preview', then run 'holdfast sync resume'.");
+        else if (restored.PausedJobs is [_, ..] jobs)
             report.Warn($"These jobs and syncs are restored as paused: {string.Join(", ", jobs)}. "
                 + "When the data is back, run 'holdfast recover cluster --complete' or 'holdfast job resume'.");
         if (restored.Another && !dryRun) report.Line("Nodes are not restored: join each with 'holdfast node join'.");

@@ -29,7 +29,9 @@ internal sealed class SyncUndoCommand
     };
     private readonly Option<bool> _last = new("--last")
     {
-        Description = "Restore what the last run, or a watch's last burst of changes, overwrote or deleted in FOLDER.",
+        Description =
+            "Restore what the last run, or a watch's last burst of changes, overwrote or deleted in FOLDER. "
+            + "Not with --sync.",
     };
     private readonly Option<string?> _since = Arguments.Text(
         "--since",

@@ -1,6 +1,8 @@
+using Holdfast.Agent.Backups;
 using Holdfast.Agent.Databases;
 using Holdfast.Agent.Declarations;
 using Holdfast.Agent.Resources.Postgres;
+using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Replication;
 using Holdfast.Cluster.Roles;
 using Holdfast.Cluster.Tests.Replication;
@@ -161,6 +163,24 @@ public sealed class DatabaseDeclarationTests
 
         Assert.Equal("resources", KeyOf(DatabaseChanges.Validate(Role(), plain, view)));
         Assert.Equal("resources", KeyOf(DatabaseChanges.Validate(plain, Role(), view)));
+    }
+
+    [Fact]
+    public void A_restored_configuration_cannot_point_the_role_at_another_directory()
+    {
+        RestoreTarget.RequireSameDatabases(ViewOf(Role("parameters: { work_mem: 8MB }")), ViewOf(Role()));
+
+        var refusal = Assert.Throws<HoldfastException>(() =>
+            RestoreTarget.RequireSameDatabases(ViewOf(Role("data: /srv/other")), ViewOf(Role()))
+        );
+
+        Assert.Contains("role delete db", refusal.Hint, StringComparison.Ordinal);
+
+        static ClusterView ViewOf(RoleSpec role) =>
+            ClusterView.Empty with
+            {
+                Roles = ClusterView.Empty.Roles.Add(role.Name, new(role, 1)),
+            };
     }
 
     [Fact]

@@ -104,6 +104,28 @@ public sealed class SyncChangeTests(DevService dev) : IClassFixture<DevService>,
         Assert.False(File.Exists(_folders.Branch("photo0")));
     }
 
+    [Fact]
+    public async Task A_restored_configuration_pauses_a_sync_only_if_it_changes_it()
+    {
+        var backup = Path.Join(_folders.Root, "cluster.backup");
+        Declare("rule: mirror, source: hq");
+        await StartAsync();
+        await dev.RunAsync(0, ["cluster", "backup", backup]);
+        Assert.DoesNotContain("paused", await dev.RunAsync(0, ["cluster", "restore", backup, "--dry-run"]));
+        Declare("rule: mirror, source: branch");
+        await RunAsync(0, "apply");
+        await dev.RunAsync(0, ["role", "stop", "projects", "--wait"]);
+        File.WriteAllText(_folders.Branch("plan.txt"), "second");
+
+        Assert.Contains("paused: projects", await dev.RunAsync(0, ["cluster", "restore", backup, "--yes"]));
+
+        await Wait.UntilAsync(async () =>
+            (await dev.TryAsync(["sync", "preview", "projects"])).Output.Contains("plan.txt", StringComparison.Ordinal)
+        );
+        Assert.Matches("projects +mirror +paused", await dev.RunAsync(0, ["sync", "list"]));
+        Assert.Equal("second", File.ReadAllText(_folders.Branch("plan.txt")));
+    }
+
     private void Declare(
         string rule,
         string? user = null,
