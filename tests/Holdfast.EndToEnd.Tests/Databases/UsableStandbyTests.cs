@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Holdfast.EndToEnd.Tests.Labs;
 using Holdfast.Lab.Hosts;
 using Xunit;
@@ -77,7 +78,11 @@ public sealed class UsableStandbyTests(ThreeDatabaseNodes lab)
             "ALTER TABLE sales ADD note text; INSERT INTO sales SELECT 1, repeat('x', 500) FROM generate_series(1, 40000)"
         );
         var next = await Database.SynchronousAsync();
-        await Database.UntilListedAsync("warnings", $"Member {next.Name} has");
+        await Database.UntilAsync(
+            status =>
+                Regex.IsMatch($"{status.GetProperty("warnings")}", $"Member {next.Name} has [^\"]+ of WAL to replay"),
+            "a warning about the blocked replay"
+        );
         await Database.WriteAsync();
         Assert.Contains("must still replay", await RefusedMoveAsync(next), StringComparison.Ordinal);
 
