@@ -44,11 +44,12 @@ internal sealed class PeerClient : IPeers, IDisposable
     private readonly NodeName _self;
     private static readonly TimeSpan LinkLimit = TimeSpan.FromSeconds(1);
     private readonly TimeSpan _askLimit;
+    private readonly NodeKeys _keys;
 
     public PeerClient(NodeName self, NodeKeys keys, Func<FeedState?> state, INodeClock clock, TimeSpan askLimit)
     {
         (_self, _state, _clock, _askLimit) = (self, state, clock, askLimit);
-        _http = ForNode(keys, askLimit);
+        (_keys, _http) = (keys, ForNode(keys, askLimit));
         _http.Timeout = OwnCommand.Limit + InquiryLimit; // Until an answer begins: a node's own command says that it takes too long before this does.
     }
 
@@ -283,12 +284,27 @@ internal sealed class PeerClient : IPeers, IDisposable
         return await answer.Content.ReadAsByteArrayAsync(cancellationToken);
     }
 
-    private async Task<HttpResponseMessage> PostAsync<T>(NodeRecord node, string path, T request, JsonTypeInfo<T> type, CancellationToken cancellationToken)
+    /// <summary>Like <see cref="PostForBytesAsync"/>, but waits as long as the node's connection is alive.</summary>
+    public async Task<byte[]> PostWithoutLimitAsync<T>(
+        NodeRecord node, string path, T request, JsonTypeInfo<T> type, CancellationToken cancellationToken)
+    {
+        using var http = ForNode(_keys, _askLimit);
+        http.Timeout = Timeout.InfiniteTimeSpan;
+        using var answer = await PostAsync(http, node, path, request, type, cancellationToken);
+        return await answer.Content.ReadAsByteArrayAsync(cancellationToken);
+    }
+
+    private Task<HttpResponseMessage> PostAsync<T>(
+        NodeRecord node, string path, T request, JsonTypeInfo<T> type, CancellationToken cancellationToken) =>
+        PostAsync(_http, node, path, request, type, cancellationToken);
+
+    private async Task<HttpResponseMessage> PostAsync<T>(HttpClient http,
+        NodeRecord node, string path, T request, JsonTypeInfo<T> type, CancellationToken cancellationToken)
     {
         try
         {
             using var message = new HttpRequestMessage(HttpMethod.Post, Address(node, path)) { Content = JsonContent.Create(request, type) };
-            var answer = await _http.SendAsync(message, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
+            var answer = await http.SendAsync(message, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
             if (answer.IsSuccessStatusCode) return answer;
             using (answer) throw await ProblemAsync(answer, cancellationToken);
         }

@@ -20,6 +20,9 @@ internal sealed class DiskFeature(NodeContext node, RoleFeature roles, PeerFeatu
         routes.Map(DiskApi.Get, http => disks.DescribeAsync(Name(http), http.RequestAborted));
         routes.Map(DiskApi.Verify, http => disks.VerifyAsync(Name(http), http.RequestAborted));
         routes.Map(DiskApi.Schedule, (http, body) => disks.ScheduleAsync(Name(http), body.Every, http.RequestAborted));
+        routes.Map(DiskApi.Pause, http => disks.PauseAsync(Name(http), http.RequestAborted));
+        routes.Map(DiskApi.Resume, http => disks.ResumeAsync(Name(http), http.RequestAborted));
+        routes.Map(DiskApi.SetRate, (http, body) => disks.SetRateAsync(Name(http), body.Rate, http.RequestAborted));
         routes.Map(DiskApi.Repair, (http, body) => For(http).RepairAsync(Name(http), body.Node, http.RequestAborted));
         routes.Map(DiskApi.Delete, http => disks.DeleteAsync(Name(http), http.RequestAborted));
 

@@ -35,11 +35,28 @@ internal sealed class DiskProvisioner(DiskStore store, DiskService disks, IRepli
         RequireUnused(view, disk);
         if (!await store.TryCommitAsync(view, disk.Name, disk, stop))
             throw DiskService.Refused("The cluster changed meanwhile.", "Try again.");
+        var order = new ReplicaOrder(disk);
         try
         {
             // Of two concurrent requests for one port, at least the later one sees the other now.
             RequireUnused(store.View with { Disks = store.View.Disks.Remove(disk.Name) }, disk);
-            await nodes.InitializeAsync(source.Copy.Node, new(disk, request.Adopt, fileSystem), stop);
+            order = order with
+            {
+                AreZeroed =
+                    disk.HasEvidence
+                    && !request.Adopt
+                    && await nodes.TryZeroAsync(target.Copy.Node, order, stop)
+                    && await nodes.TryZeroAsync(source.Copy.Node, order, stop),
+            };
+            await nodes.InitializeAsync(
+                source.Copy.Node,
+                order with
+                {
+                    Adopt = request.Adopt,
+                    FileSystem = fileSystem,
+                },
+                stop
+            );
             await SetStateAsync(disk.Name, source.Copy, ReplicaState.Current, stop);
         }
         catch (HoldfastException)
@@ -48,7 +65,7 @@ internal sealed class DiskProvisioner(DiskStore store, DiskService disks, IRepli
             throw;
         }
 
-        await InitializeTargetAsync(disk, target.Copy, stop);
+        await InitializeTargetAsync(order, target.Copy, stop);
         return $"Created disk {disk.Name} ({ByteSize.Describe(source.Bytes)}). Use it as device "
             + $"{DiskRecords.DevicePrefix}{disk.Name}. It is redundant once it has been copied to {target.Copy.Node}.";
     }
@@ -62,7 +79,8 @@ internal sealed class DiskProvisioner(DiskStore store, DiskService disks, IRepli
             copy = copy with { Address = old.Address };
         RequirePair(kept, copy);
         DiskService.RequireDispensable(store.View, disk, old);
-        var survey = await nodes.SurveyAsync(copy.Node, new(disk.With(old.Node, copy)), stop);
+        var order = new ReplicaOrder(disk.With(old.Node, copy)) { Replaces = copy.Node == old.Node ? old.Id : null };
+        var survey = await nodes.SurveyAsync(copy.Node, order, stop);
         if (await nodes.FindActivityAsync(kept.Node, disk, stop) is not { Disk: >= DrbdDisk.Consistent } source)
             throw DiskService.Refused($"Node {kept.Node} cannot read its copy of disk {name}.", "Bring it back first.");
         RequireFit(disk, survey, source.Bytes);
@@ -72,13 +90,13 @@ internal sealed class DiskProvisioner(DiskStore store, DiskService disks, IRepli
             (view, present) =>
             {
                 DiskService.RequireDispensable(view, present, RequireSame(present, old));
-                return disk = present.With(old.Node, survey.Copy);
+                return disk = present.With(old.Node, survey.Copy) with { Pause = null };
             },
             stop
         );
         if (disks.IsDryRun)
             return $"Would give up {old.Device} on {old.Node}, and copy disk {name} to {copy.Device} on {copy.Node}.";
-        await InitializeTargetAsync(disk, survey.Copy, stop);
+        await InitializeTargetAsync(order with { Disk = disk }, survey.Copy, stop);
         return $"Disk {name} is being copied from {kept.Node} to {survey.Copy.Device} on {copy.Node}.";
     }
 
@@ -134,6 +152,7 @@ internal sealed class DiskProvisioner(DiskStore store, DiskService disks, IRepli
         var free = Enumerable.Range(FirstPort, view.Disks.Count + 1).Except(view.AllDisks().Select(used => used.Port));
         var disk = new DiskRecord
         {
+            Version = view.Settings.Format >= DiskRecord.EvidenceFormat ? DiskRecord.EvidenceVersion : 1,
             Name = name,
             Port = request.Port ?? free.First(),
             Generation = view.Settings.Generation,
@@ -168,12 +187,13 @@ internal sealed class DiskProvisioner(DiskStore store, DiskService disks, IRepli
         };
     }
 
-    private async Task InitializeTargetAsync(DiskRecord disk, DiskReplica copy, CancellationToken stop)
+    private async Task InitializeTargetAsync(ReplicaOrder order, DiskReplica copy, CancellationToken stop)
     {
+        var disk = order.Disk;
         try
         {
-            await nodes.InitializeAsync(copy.Node, new(disk), stop);
-            await SetStateAsync(disk.Name, copy, ReplicaState.Outdated, stop);
+            await nodes.InitializeAsync(copy.Node, order, stop);
+            await SetStateAsync(disk.Name, copy with { IsZeroed = order.AreZeroed }, ReplicaState.Outdated, stop);
         }
         catch (HoldfastException error)
         {
@@ -183,5 +203,9 @@ internal sealed class DiskProvisioner(DiskStore store, DiskService disks, IRepli
     }
 
     private Task SetStateAsync(string name, DiskReplica copy, ReplicaState state, CancellationToken stop) =>
-        disks.UpdateAsync(name, (_, disk) => disk.With(RequireSame(disk, copy).Node, state, time.GetUtcNow()), stop);
+        disks.UpdateAsync(
+            name,
+            (_, disk) => disk.With(RequireSame(disk, copy).Node, copy).With(copy.Node, state, time.GetUtcNow()),
+            stop
+        );
 }

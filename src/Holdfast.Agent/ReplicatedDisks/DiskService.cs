@@ -1,6 +1,7 @@
 using Holdfast.Agent.Resources.Drbd;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.ReplicatedDisks;
+using Holdfast.Cluster.Upgrades;
 using Holdfast.Contracts.ReplicatedDisks;
 
 namespace Holdfast.Agent.ReplicatedDisks;
@@ -9,6 +10,8 @@ namespace Holdfast.Agent.ReplicatedDisks;
 internal sealed class DiskService(DiskStore store, IReplicaNodes nodes, TimeProvider time)
 {
     private const int Attempts = 10;
+    private const long MinRate = 1 << 20;
+    private const long MaxRate = 4L << 30;
 
     /// <summary>Gets whether changes are only checked and described.</summary>
     public bool IsDryRun { get; init; }
@@ -57,8 +60,12 @@ internal sealed class DiskService(DiskStore store, IReplicaNodes nodes, TimeProv
         var disk = Find(view, name);
         var activities = await Task.WhenAll(disk.Copies.Select(copy => nodes.FindActivityAsync(copy.Node, disk, stop)));
 
-        // One side can show a comparison as complete while the other is still at its start.
-        var percent = activities.Min(one => one?.Percent);
+        // DRBD knows only the running segment of a comparison, and one side can show it as complete from the start.
+        var percent = activities.Min(one =>
+            one is { Link: DrbdLink.Verifying, Bytes: > ReplicaVerifier.SegmentBytes } && disk.HasEvidence
+                ? 100.0 * disk.VerifiedBytes / one.Bytes
+                : one?.Percent
+        );
         return DiskStatus.Describe(
             view,
             disk,
@@ -90,10 +97,49 @@ internal sealed class DiskService(DiskStore store, IReplicaNodes nodes, TimeProv
             : throw Invalid($"The interval is '{text}'; it must be a duration from 1h to 366d, or never.");
         await UpdateAsync(
             name,
-            (_, disk) => disk with { VerifyEvery = every, VerifyDue = time.GetUtcNow() + every },
+            (_, disk) => disk with { VerifyEvery = every, VerifyDue = time.GetUtcNow() + every, VerifiedBytes = 0 },
             stop
         );
         return $"The copies of disk {name} are compared {(every is null ? "only on request" : $"every {text}")}.";
+    }
+
+    public async Task<string> PauseAsync(string name, CancellationToken stop)
+    {
+        await UpdateAsync(
+            name,
+            (view, disk) =>
+                disk.Copies.Any(copy => copy.State == ReplicaState.Outdated)
+                    ? RequireEvidence(view, disk, "pause") with
+                    {
+                        Pause = new(ResyncPauseCause.Requested),
+                    }
+                    : throw Refused(
+                        $"Disk {name} has no outdated copy to resynchronize.",
+                        "See 'holdfast disk status'."
+                    ),
+            stop
+        );
+        return $"The resync of disk {name} is paused. "
+            + $"The disk is not redundant until you run 'holdfast disk resume {name}'.";
+    }
+
+    public async Task<string> ResumeAsync(string name, CancellationToken stop)
+    {
+        if (Find(store.View, name).Pause is null)
+            return $"No resync of disk {name} is paused.";
+        await UpdateAsync(name, (_, disk) => disk with { Pause = null }, stop);
+        return $"The resync of disk {name} may run again. See 'holdfast disk status {name}'.";
+    }
+
+    public async Task<string> SetRateAsync(string name, string? text, CancellationToken stop)
+    {
+        long? rate =
+            text == "default" ? null
+            : ByteSize.TryParseRate(text ?? "", out var bytes) && bytes is >= MinRate and <= MaxRate ? bytes
+            : throw Invalid($"The rate is '{text}'; it must be from 1MiB to 4GiB per second, or default.");
+        await UpdateAsync(name, (view, disk) => RequireEvidence(view, disk, "rate") with { ResyncRate = rate }, stop);
+        return $"A resync or comparison of disk {name} reads at most "
+            + $"{ByteSize.Describe(rate ?? DrbdDevice.DefaultRate)} per second.";
     }
 
     public async Task<string> RepairAsync(string name, string? node, CancellationToken stop)
@@ -108,14 +154,14 @@ internal sealed class DiskService(DiskStore store, IReplicaNodes nodes, TimeProv
                 if (
                     disk.DifferingBytes == 0
                     || status.Copies.Any(one =>
-                        one.Activity is not { Link: DrbdLink.Connected, Disk: DrbdDisk.UpToDate }
+                        one.Activity is not { Link: DrbdLink.Connected or DrbdLink.Verifying, Disk: DrbdDisk.UpToDate }
                     )
                 )
                     throw Refused(
-                        $"The copies of disk {name} are not known to differ, or are not connected and idle.",
+                        $"The copies of disk {name} are not known to differ, or are not connected.",
                         $"See 'holdfast disk status {name}'."
                     );
-                return disk.WithOnly(disk.PeerOf(copy.Node).Node, time.GetUtcNow());
+                return disk.WithResyncFrom(disk.PeerOf(copy.Node).Node, time.GetUtcNow());
             },
             stop
         );
@@ -130,14 +176,21 @@ internal sealed class DiskService(DiskStore store, IReplicaNodes nodes, TimeProv
         var copy = CopyOn(judged, node);
         var other = judged.PeerOf(copy.Node);
         var hint = $"See 'holdfast disk status {name}'.";
-        if (copy.State == ReplicaState.Current)
+        var state = (await nodes.FindActivityAsync(copy.Node, judged, stop))?.Disk;
+
+        // The only current copy is inconsistent only because of an I/O error, not an unfinished resync.
+        var needsForce =
+            copy.State == ReplicaState.Current
+                ? state == DrbdDisk.Outdated || (state == DrbdDisk.Inconsistent && other.State <= ReplicaState.Outdated)
+                : copy.State != ReplicaState.Failed && state == DrbdDisk.Outdated;
+        if (copy.State == ReplicaState.Current && !needsForce)
             throw Refused($"The copy of disk {name} on {node} is already current.", hint);
 
         // A failed copy is not attached. DRBD itself refuses to promote it if it turns out to be inconsistent.
         var isUsable =
             copy.State == ReplicaState.Failed
                 ? copy.CurrentUntil is not null && store.View.IsThere(copy.Node)
-                : await nodes.FindActivityAsync(copy.Node, judged, stop) is { Disk: >= DrbdDisk.Consistent };
+                : needsForce || state >= DrbdDisk.Consistent;
         if (!isUsable)
             throw Refused(
                 $"The copy of disk {name} on {node} is unreachable, or its last resync did not finish.",
@@ -153,11 +206,15 @@ internal sealed class DiskService(DiskStore store, IReplicaNodes nodes, TimeProv
                     throw Refused($"The copies of disk {name} changed meanwhile.", hint);
                 if (other.State == ReplicaState.Current && view.IsThere(other.Node) && !isRivalBroken)
                     throw Refused($"Node {other.Node} is up and has a current copy of disk {name}.", hint);
-                return disk.WithOnly(copy.Node, time.GetUtcNow()) with { Primary = null };
+                if (needsForce)
+                    disk = RequireEvidence(view, disk, "promote");
+                var next = disk.WithFullResyncFrom(copy.Node, time.GetUtcNow()) with { Primary = null, Pause = null };
+                var promoted = next.On(copy.Node)! with { Mark = null, IsForced = needsForce };
+                return next.With(copy.Node, promoted);
             },
             stop
         );
-        var loss = DiskStatus.PromotionLoss(judged, copy);
+        var loss = DiskStatus.PromotionLoss(judged, copy) ?? "Any writes that it missed are lost.";
         return IsDryRun
             ? $"Would make the copy of disk {name} on {node} current. {loss}"
             : $"The copy of disk {name} on {node} is now current. {loss}";
@@ -195,5 +252,11 @@ internal sealed class DiskService(DiskStore store, IReplicaNodes nodes, TimeProv
         }
 
         throw Refused($"Disk {name} keeps changing.", "Try again.");
+    }
+
+    private DiskRecord RequireEvidence(ClusterView view, DiskRecord disk, string feature)
+    {
+        RecordFormat.RequireKey(feature, DiskRecord.EvidenceFormat, view.Settings!.Format, $"Disk {disk.Name}");
+        return disk.HasEvidence ? disk : disk.WithEvidence(time.GetUtcNow());
     }
 }

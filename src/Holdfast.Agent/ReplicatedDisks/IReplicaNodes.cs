@@ -10,6 +10,8 @@ internal interface IReplicaNodes
 {
     Task<ReplicaSurvey> SurveyAsync(NodeName node, ReplicaOrder order, CancellationToken cancellationToken);
 
+    Task<bool> TryZeroAsync(NodeName node, ReplicaOrder order, CancellationToken cancellationToken);
+
     Task InitializeAsync(NodeName node, ReplicaOrder order, CancellationToken cancellationToken);
 
     /// <summary>Returns the new size.</summary>

@@ -19,6 +19,14 @@ internal sealed class ReplicaNodes(LocalReplicas local, PeerClient? peers) : IRe
     private Operation<ReplicaSurvey> Survey =>
         new("survey", () => ReplicaJson.Default.ReplicaSurvey, (order, stop) => Setup(order).SurveyAsync(order, stop));
 
+    private Operation<bool> Zero =>
+        new(
+            "zero",
+            () => ReplicaJson.Default.Boolean,
+            (order, stop) => Setup(order).TryZeroAsync(order, stop),
+            IsLong: true
+        );
+
     private Operation<bool> Initialize =>
         new(
             "initialize",
@@ -27,7 +35,8 @@ internal sealed class ReplicaNodes(LocalReplicas local, PeerClient? peers) : IRe
             {
                 await Setup(order).InitializeAsync(order, stop);
                 return true;
-            }
+            },
+            IsLong: true
         );
 
     private Operation<long> Grow =>
@@ -38,7 +47,8 @@ internal sealed class ReplicaNodes(LocalReplicas local, PeerClient? peers) : IRe
             {
                 await Setup(order).GrowAsync(order.Disk.Name, stop);
                 return local.At(order.Disk.Port).Device.Bytes;
-            }
+            },
+            IsLong: true
         );
 
     private Operation<DiskActivity> Activity =>
@@ -66,6 +76,7 @@ internal sealed class ReplicaNodes(LocalReplicas local, PeerClient? peers) : IRe
     public void MapEndpoints(NodeRoutes routes)
     {
         Map(Survey);
+        Map(Zero);
         Map(Initialize);
         Map(Grow);
         Map(Activity);
@@ -81,6 +92,9 @@ internal sealed class ReplicaNodes(LocalReplicas local, PeerClient? peers) : IRe
 
     public Task<ReplicaSurvey> SurveyAsync(NodeName node, ReplicaOrder order, CancellationToken cancellationToken) =>
         CallAsync(node, Survey, order, cancellationToken);
+
+    public Task<bool> TryZeroAsync(NodeName node, ReplicaOrder order, CancellationToken cancellationToken) =>
+        CallAsync(node, Zero, order, cancellationToken);
 
     public Task InitializeAsync(NodeName node, ReplicaOrder order, CancellationToken cancellationToken) =>
         CallAsync(node, Initialize, order, cancellationToken);
@@ -120,7 +134,9 @@ internal sealed class ReplicaNodes(LocalReplicas local, PeerClient? peers) : IRe
             if (node == local.Services.Node)
                 return await operation.Run(order, stop);
             var (record, path) = (local.Services.Store.View.Nodes[node].Value, $"{Root}/{operation.Name}");
-            var answer = await peers!.PostForBytesAsync(record, path, order, ReplicaJson.Default.ReplicaOrder, stop);
+            var answer = operation.IsLong
+                ? await peers!.PostWithoutLimitAsync(record, path, order, ReplicaJson.Default.ReplicaOrder, stop)
+                : await peers!.PostForBytesAsync(record, path, order, ReplicaJson.Default.ReplicaOrder, stop);
             return JsonSerializer.Deserialize(answer, operation.Answer())!;
         }
         catch (HoldfastException error)
@@ -129,9 +145,11 @@ internal sealed class ReplicaNodes(LocalReplicas local, PeerClient? peers) : IRe
         }
     }
 
+    /// <param name="IsLong">Whether its duration grows with the size of the disk.</param>
     private sealed record Operation<T>(
         string Name,
         Func<JsonTypeInfo<T>> Answer,
-        Func<ReplicaOrder, CancellationToken, Task<T>> Run
+        Func<ReplicaOrder, CancellationToken, Task<T>> Run,
+        bool IsLong = false
     );
 }

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Holdfast.Cluster.Naming;
 
 namespace Holdfast.Cluster.ReplicatedDisks;
@@ -25,4 +26,24 @@ public sealed record DiskReplica
 
     /// <summary>Gets the error that keeps its node from running it.</summary>
     public string? Problem { get; init; }
+
+    /// <summary>Gets how far its journal must have come; null if that is not known.</summary>
+    public JournalMark? Mark { get; init; }
+
+    /// <summary>Gets whether its node has compared it with the record since it stopped being current.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsChecked { get; init; }
+
+    /// <summary>Gets what that check found, while the copy is unconfirmed.</summary>
+    public CopyEvidence? Found { get; init; }
+
+    public CopyDoubt? Doubt { get; init; }
+
+    /// <summary>Gets whether it is new and all zeros, as the other copy was before it got its file system.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsZeroed { get; init; }
+
+    /// <summary>Gets whether an administrator has allowed its promotion although DRBD refuses it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsForced { get; init; }
 }

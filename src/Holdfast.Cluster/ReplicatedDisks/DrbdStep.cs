@@ -4,6 +4,13 @@ namespace Holdfast.Cluster.ReplicatedDisks;
 public enum DrbdStep
 {
     Attach,
+
+    /// <summary>Erases the generations of a detached copy. It stays consistent until a full resync begins.</summary>
+    Forget,
+
+    /// <summary>Like <see cref="Forget"/>, and marks the copy as inconsistent.</summary>
+    Invalidate,
+    Detach,
     Connect,
 
     /// <summary>Connects, and gives up this copy's own changes if both copies have some.</summary>
@@ -15,6 +22,9 @@ public enum DrbdStep
 
     /// <summary>Promotes without the peer. DRBD starts a new data generation, which wins the next handshake.</summary>
     PromoteAlone,
+
+    /// <summary>Like <see cref="PromoteAlone"/>, although DRBD calls the copy outdated or inconsistent.</summary>
+    PromoteForced,
 
     /// <summary>Completes frozen writes without the peer.</summary>
     Resume,

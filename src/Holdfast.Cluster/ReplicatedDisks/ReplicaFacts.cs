@@ -13,11 +13,14 @@ public sealed record ReplicaFacts(DiskRecord Disk, NodeName Node, DrbdState? Drb
     /// <summary>Gets whether this agent detached the copy itself, while it was disconnected and up to date.</summary>
     public bool WasDetachedIntact { get; init; }
 
-    /// <summary>
-    /// Gets whether the metadata has a data generation that no finished resync has given to the peer. It is read only
-    /// if <see cref="ReplicaRules.NeedsMetadata"/>.
-    /// </summary>
-    public bool IsAhead { get; init; }
+    /// <summary>Gets what the devices hold. See <see cref="ReplicaRules.NeedsEvidence"/>.</summary>
+    public CopyEvidence? Evidence { get; init; }
+
+    /// <summary>Gets whether a recovery may be replacing the file system.</summary>
+    public bool IsRewriting { get; init; }
+
+    /// <summary>Gets the cluster's record format.</summary>
+    public int Format { get; init; }
 
     public DiskReplica Own => Disk.On(Node)!;
 

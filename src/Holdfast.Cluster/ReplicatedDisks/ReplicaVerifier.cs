@@ -1,31 +1,63 @@
 namespace Holdfast.Cluster.ReplicatedDisks;
 
-/// <summary>Follows the online comparisons of one disk. One that is interrupted starts again.</summary>
+/// <summary>Follows the online comparisons of one disk. Only an interrupted segment starts again.</summary>
 public sealed class ReplicaVerifier
 {
-    private (DateTimeOffset? Due, DateTimeOffset At)? _started;
+    public const long SegmentBytes = 4L << 30;
 
-    /// <summary>Whether this node should start one. Both nodes learn the result, so the first copy's does.</summary>
+    private (DateTimeOffset? Due, DateTimeOffset At, long End)? _started;
+
+    /// <summary>Whether this node should start a segment. The first copy's node runs them all.</summary>
     public static bool IsDue(ReplicaFacts facts) =>
         facts.Disk.VerifyDue <= facts.Now
-        && facts.Disk.Copies[0].Node == facts.Node
-        && facts is { Own.State: ReplicaState.Current, Peer.State: ReplicaState.Current }
+        && IsVerifier(facts)
+        && AreBothCurrent(facts)
         && facts.Drbd is { IsMirrored: true, Link: DrbdLink.Connected };
 
-    public void Started(ReplicaFacts facts) => _started = (facts.Disk.VerifyDue, facts.Now);
+    /// <summary>Whether this node's segment is in the way of a resync, as when the disk grows.</summary>
+    public static bool MustStop(ReplicaFacts facts) =>
+        facts.Drbd is { Link: DrbdLink.Verifying } && IsVerifier(facts) && !AreBothCurrent(facts);
 
-    /// <summary>Returns the record with the result, from the end of a comparison until that is stored.</summary>
+    /// <summary>Returns where the next segment ends. A record without progress has only one.</summary>
+    public static long SegmentEnd(ReplicaFacts facts) =>
+        facts.Disk.HasEvidence
+            ? Math.Min(facts.Disk.VerifiedBytes + SegmentBytes, facts.Drbd!.Bytes)
+            : facts.Drbd!.Bytes;
+
+    public void Started(ReplicaFacts facts) => _started = (facts.Disk.VerifyDue, facts.Now, SegmentEnd(facts));
+
+    /// <summary>Forgets the running segment, so that its end does not count.</summary>
+    public void Cancel() => _started = null;
+
+    /// <summary>Returns the record with the result, from the end of a segment until that is stored.</summary>
     public DiskRecord? Observe(ReplicaFacts facts)
     {
-        if (facts.Drbd is not { IsMirrored: true } || _started?.Due != facts.Disk.VerifyDue)
-            _started = null;
-        return _started is { At: var at } && facts.Drbd is { Link: DrbdLink.Connected } drbd
-            ? facts.Disk with
+        var disk = facts.Disk;
+        if (
+            facts.Drbd is not { IsMirrored: true }
+            || !AreBothCurrent(facts)
+            || _started?.Due != disk.VerifyDue
+            || _started?.End == disk.VerifiedBytes
+        )
+            Cancel();
+        if (_started is not var (_, at, end) || facts.Drbd is not { Link: DrbdLink.Connected } drbd)
+            return null;
+        disk = disk with { DifferingBytes = drbd.OutOfSyncBytes };
+        return end < drbd.Bytes
+            ? disk with
             {
-                VerifiedAt = facts.Now,
-                VerifyDue = at + facts.Disk.VerifyEvery,
-                DifferingBytes = drbd.OutOfSyncBytes,
+                VerifiedBytes = end,
             }
-            : null;
+            : disk with
+            {
+                VerifiedBytes = 0,
+                VerifiedAt = facts.Now,
+                VerifyDue = at + disk.VerifyEvery,
+            };
     }
+
+    private static bool IsVerifier(ReplicaFacts facts) => facts.Disk.Copies[0].Node == facts.Node;
+
+    private static bool AreBothCurrent(ReplicaFacts facts) =>
+        facts is { Own.State: ReplicaState.Current, Peer.State: ReplicaState.Current };
 }

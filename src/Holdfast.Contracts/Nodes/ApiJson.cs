@@ -80,6 +80,7 @@ namespace Holdfast.Contracts.Nodes;
 [JsonSerializable(typeof(DiskCreateRequest))]
 [JsonSerializable(typeof(DiskReplaceRequest))]
 [JsonSerializable(typeof(DiskCopyRequest))]
+[JsonSerializable(typeof(DiskRateRequest))]
 [JsonSerializable(typeof(DiskScheduleRequest))]
 [JsonSerializable(typeof(Volumes.ClusterVolumeList))]
 [JsonSerializable(typeof(Volumes.VolumeCreateRequest))]

@@ -45,6 +45,15 @@ public static class DiskApi
     public static Contract<DiskScheduleRequest, Done> Schedule =>
         new(Group, "POST /disks/{disk}/schedule", Effect.Configures, [], "Sets the interval between comparisons.");
 
+    public static Contract<Done> Pause =>
+        new(Group, "POST /disks/{disk}/pause", Effect.Controls, [], "Pauses the resync of an outdated copy.");
+
+    public static Contract<Done> Resume =>
+        new(Group, "POST /disks/{disk}/resume", Effect.Controls, [], "Lets a paused or failed resync run again.");
+
+    public static Contract<DiskRateRequest, Done> SetRate =>
+        new(Group, "POST /disks/{disk}/rate", Effect.Configures, [], "Sets the rate of resyncs and comparisons.");
+
     public static Contract<DiskCopyRequest, Done> Repair =>
         new(
             Group,

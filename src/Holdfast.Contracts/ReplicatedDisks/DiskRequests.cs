@@ -27,3 +27,6 @@ public sealed record DiskCopyRequest(string Node);
 
 /// <param name="Every">A duration such as 30d, or never.</param>
 public sealed record DiskScheduleRequest(string Every);
+
+/// <param name="Rate">The most bytes per second, such as 500MiB, or default.</param>
+public sealed record DiskRateRequest(string Rate);

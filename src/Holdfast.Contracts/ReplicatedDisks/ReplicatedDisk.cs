@@ -21,6 +21,8 @@ public sealed record ReplicatedDiskList(IReadOnlyList<ReplicatedDisk> Disks);
 /// <param name="Owner">The node that runs that role.</param>
 /// <param name="Problems">Why it is not healthy, with the next steps.</param>
 /// <param name="DifferingBytes">What the last comparison found, unless it was repaired.</param>
+/// <param name="ResyncPause">Why the resync was paused, if it was.</param>
+/// <param name="ResyncRate">The most bytes per second for a resync or a comparison; null for 100 MiB.</param>
 public sealed record ReplicatedDisk(
     string Name,
     string Device,
@@ -32,7 +34,9 @@ public sealed record ReplicatedDisk(
     IReadOnlyList<string> Problems,
     DateTimeOffset? VerifiedAt,
     DateTimeOffset? VerifyDue,
-    long DifferingBytes
+    long DifferingBytes,
+    ResyncPauseCause? ResyncPause = null,
+    long? ResyncRate = null
 );
 
 /// <param name="PromotionLoss">What a forced promotion may lose; null for a current copy.</param>

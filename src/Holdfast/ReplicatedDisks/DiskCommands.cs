@@ -12,8 +12,8 @@ internal static class DiskCommands
 {
     private const string CreateExample = "holdfast disk create data --on a:/dev/sdb --on b:/dev/sdb";
 
-    /// <summary>Writing the metadata and the file system of a large disk takes a while.</summary>
-    private static readonly TimeSpan SetupLimit = TimeSpan.FromMinutes(5);
+    /// <summary>Writing the metadata and the file system of a large disk can take hours.</summary>
+    private static readonly TimeSpan SetupLimit = Timeout.InfiniteTimeSpan;
 
     public static VerbGroup Create() =>
         new("disk", "Mirror local disks between two nodes with DRBD.", CreateExample, "holdfast disk status")
@@ -23,12 +23,15 @@ internal static class DiskCommands
             Replace(),
             Grow(),
             Verify(),
+            DiskResyncCommands.Pause(),
+            DiskResyncCommands.Resume(),
+            DiskResyncCommands.Rate(),
             Repair(),
             Promote(),
             Delete(),
         };
 
-    private static Argument<string> Name() => new("NAME") { Description = "The replicated disk." };
+    public static Argument<string> Name() => new("NAME") { Description = "The replicated disk." };
 
     private static Verb CreateDisk()
     {

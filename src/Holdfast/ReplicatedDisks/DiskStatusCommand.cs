@@ -50,6 +50,8 @@ internal static class DiskStatusCommand
                 table.Row(copy.Node, copy.Device, Phrases.Word(copy.State), Phrases.OrNothing(Describe(copy.Activity)));
             table.Write(report.Out, report.Palette, report.Width);
             report.Line($"Last verified: {When(disk.VerifiedAt)}. Next: {When(disk.VerifyDue)}.");
+            if (disk.ResyncRate is { } rate)
+                report.Line($"Resync rate: at most {ByteSize.Describe(rate)} per second.");
             foreach (var problem in disk.Problems)
                 TextWrap.Write(report.Out, problem, report.Width, indent: 0);
         }

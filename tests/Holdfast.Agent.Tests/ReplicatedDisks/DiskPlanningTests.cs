@@ -138,7 +138,11 @@ public sealed class DiskPlanningTests
     public void Only_an_uninterrupted_comparison_has_a_result(DrbdLink meanwhile, long? differing)
     {
         var disk = DiskScene.With(ReplicaState.Current, ReplicaState.Current).View.FindDisk("data")!;
-        var drbd = new DrbdState(DrbdLink.Connected, DrbdDisk.UpToDate, DrbdDisk.UpToDate) { OutOfSyncBytes = 4096 };
+        var drbd = new DrbdState(DrbdLink.Connected, DrbdDisk.UpToDate, DrbdDisk.UpToDate)
+        {
+            Bytes = 1 << 20,
+            OutOfSyncBytes = 4096,
+        };
         var facts = new ReplicaFacts(disk with { VerifyDue = DateTimeOffset.MinValue }, new("a"), drbd, default);
         var verifier = new ReplicaVerifier();
         Assert.True(ReplicaVerifier.IsDue(facts));

@@ -127,6 +127,52 @@ public sealed class DiskServiceTests : IAsyncLifetime, IAsyncDisposable
         Assert.Equal("a Outdated, b Current", States("data"));
     }
 
+    [Fact]
+    public async Task A_copy_that_DRBD_calls_outdated_can_be_forced_and_its_rival_then_proves_nothing()
+    {
+        _nodes.Disk = DrbdDisk.Outdated;
+        var scene = DiskScene
+            .With(ReplicaState.Current, ReplicaState.Outdated)
+            .Lease("a", lease => lease with { State = LeaseState.Ended });
+        await LoadAsync(scene);
+        await RefusedAsync("needs record format 5", _disks.PromoteAsync("data", "b", default));
+        await LoadAsync(Upgraded(scene));
+
+        await _disks.PromoteAsync("data", "b", default);
+
+        Assert.True(_store.View.FindDisk("data")!.Copies is [{ Mark: null, IsChecked: false }, { IsForced: true }]);
+    }
+
+    [Theory]
+    [InlineData("/dev/sdc", true)]
+    [InlineData("/dev/small", false)]
+    public async Task The_first_resync_is_short_only_if_both_devices_were_zeroed(string device, bool isZeroed)
+    {
+        await LoadAsync(Upgraded(DiskScene.With(ReplicaState.Current, ReplicaState.Current)));
+
+        await _provisioner.CreateAsync(new("new", [At("a", device), At("b")]), default);
+
+        Assert.Equal(isZeroed, _store.View.FindDisk("new")!.Copies[1].IsZeroed);
+    }
+
+    [Fact]
+    public async Task A_resync_can_be_paused_resumed_and_given_a_rate()
+    {
+        await LoadAsync(Upgraded(DiskScene.With(ReplicaState.Current, ReplicaState.Outdated)));
+        await RefusedAsync("from 1MiB", _disks.SetRateAsync("data", "5", default));
+
+        await _disks.SetRateAsync("data", "500MiB", default);
+        await _disks.PauseAsync("data", default);
+
+        var paused = await _disks.DescribeAsync("data", default);
+        Assert.Equal((ResyncPauseCause.Requested, 500L << 20), (paused.ResyncPause, paused.ResyncRate));
+        Assert.Contains(paused.Problems, problem => problem.Contains("disk resume data", StringComparison.Ordinal));
+        await _disks.ResumeAsync("data", default);
+        Assert.Null(_store.View.FindDisk("data")!.Pause);
+        await LoadAsync(Upgraded(DiskScene.With(ReplicaState.Current, ReplicaState.Current)));
+        await RefusedAsync("no outdated copy", _disks.PauseAsync("data", default));
+    }
+
     [Theory]
     [InlineData("disks/data")]
     [InlineData("placements/files")]
@@ -150,6 +196,12 @@ public sealed class DiskServiceTests : IAsyncLifetime, IAsyncDisposable
 
         Assert.Equal(expected, RegistryJson.Decode(stored, RegistryJson.Default.DiskRecord).AsOf(99).Copies[0].State);
     }
+
+    private static Scene Upgraded(Scene scene) =>
+        scene with
+        {
+            View = scene.View with { Settings = scene.View.Settings! with { Format = DiskRecord.EvidenceFormat } },
+        };
 
     private static DiskLocation At(string node, string device = "/dev/sdc") => new(node, device, null, $"fd00::{node}");
 
@@ -195,6 +247,9 @@ public sealed class DiskServiceTests : IAsyncLifetime, IAsyncDisposable
             var copy = order.Disk.On(node)!;
             return Task.FromResult(new ReplicaSurvey(copy, copy.Device == "/dev/small" ? 50 : 100, 512, null));
         }
+
+        public Task<bool> TryZeroAsync(NodeName node, ReplicaOrder order, CancellationToken cancellationToken) =>
+            Task.FromResult(order.Disk.On(node)!.Device != "/dev/small");
 
         public Task InitializeAsync(NodeName node, ReplicaOrder order, CancellationToken cancellationToken)
         {

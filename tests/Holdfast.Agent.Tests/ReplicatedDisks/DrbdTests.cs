@@ -19,7 +19,7 @@ public sealed class DrbdTests
         701: cs:StandAlone ro:Primary/Unknown ds:UpToDate/DUnknown   s-----
             ns:32815 nr:0 dw:596 dr:33075 al:3 bm:0 lo:0 pe:1 ua:0 ap:1 ep:1 wo:f oos:0
         702: cs:Unconfigured
-        703: cs:SyncSource ro:Secondary/Secondary ds:UpToDate/Inconsistent C r-----
+        703: cs:SyncSource ro:Secondary/Secondary ds:UpToDate/Inconsistent C r--u--
             ns:0 nr:0 dw:0 dr:0 al:0 bm:0 lo:0 pe:0 ua:0 ap:0 ep:1 wo:f oos:32728
             [=>..................] sync'ed: 12.5% (32728/32728)K
             finish: 0:01:21 speed: 0 (0) K/sec
@@ -29,7 +29,12 @@ public sealed class DrbdTests
     public void The_states_of_each_device_are_read()
     {
         Assert.Equal(
-            new(DrbdLink.StandAlone, DrbdDisk.UpToDate, DrbdDisk.Unknown) { IsPrimary = true, IsSuspended = true },
+            new(DrbdLink.StandAlone, DrbdDisk.UpToDate, DrbdDisk.Unknown)
+            {
+                IsPrimary = true,
+                IsSuspended = true,
+                HasPendingIo = true,
+            },
             ProcDrbd.Parse(Proc, 701)
         );
         Assert.Equal(DrbdDisk.Diskless, ProcDrbd.Parse(Proc, 702)!.Disk);
@@ -37,6 +42,7 @@ public sealed class DrbdTests
             new(DrbdLink.SyncSource, DrbdDisk.UpToDate, DrbdDisk.Inconsistent)
             {
                 Percent = 12.5,
+                IsResyncHeld = true,
                 OutOfSyncBytes = (32 << 20) - ReplicaSetup.MetadataBytes(32 << 20),
             },
             ProcDrbd.Parse(Proc, 703)

@@ -65,7 +65,7 @@ public sealed class CommandClassificationTests
         console second-factor: set
         coverage: accept protect withdraw
         database: backup dump log prove
-        disk: create grow verify
+        disk: create grow pause rate resume verify
         fleet: add backup check complete-recovery copy download enroll recover repair set-url
         fleet token: create
         history: move

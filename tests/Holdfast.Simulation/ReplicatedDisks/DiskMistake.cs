@@ -17,4 +17,7 @@ public enum DiskMistake
     ConnectUnconfirmedCopy,
     ConnectWithoutNewGeneration,
     TrustCopyThatIsNotAhead,
+    IgnoreJournal,
+    ConnectUncheckedCopy,
+    CompareOnlyWithCheckpoint,
 }

@@ -6,12 +6,16 @@ namespace Holdfast.Simulation.ReplicatedDisks;
 
 /// <summary>
 /// Runs <see cref="ReplicaRules"/> on <see cref="DrbdModel"/> under random faults. Views are stale, commits are late,
-/// and anything can happen between two steps of a plan. No lease stops a former owner from writing.
+/// and anything can happen between two steps of a plan. No lease stops a former owner from writing. Even seeds have a
+/// record with evidence, and devices that return older, blank or enlarged.
 /// </summary>
 public sealed class DiskStorm
 {
     public const string LostWrite = "lacks an acknowledged write";
     public const string NoRecovery = "did not recover";
+
+    /// <summary>The writes that a rollback loses: more than can be in flight.</summary>
+    private const int LostWrites = 3;
 
     private readonly Random _random;
     private readonly DiskMistake _mistake;
@@ -23,6 +27,7 @@ public sealed class DiskStorm
     private Stored _store;
     private bool _isLinkUp = true;
     private int _writes;
+    private DateTimeOffset _now;
 
     private DiskStorm(int seed, DiskMistake mistake)
     {
@@ -39,6 +44,8 @@ public sealed class DiskStorm
         _store = new(
             new()
             {
+                Version = seed % 2 == 0 ? DiskRecord.EvidenceVersion : 1,
+                Uuid = "data",
                 Name = "data",
                 Port = 7900,
                 Generation = 1,
@@ -72,6 +79,13 @@ public sealed class DiskStorm
 
     private ReplicaState StateOf(Host host) => _store.Disk.On(host.Name)!.State;
 
+    private JournalMark? MarkOf(Host host) => _store.Disk.On(host.Name)!.Mark;
+
+    // The agent releases a resync only when it has no plan left, so after it has committed the start.
+    private bool IsResyncHeld(Host target) =>
+        target.Device.State?.Link == DrbdLink.SyncTarget
+        && _store.Disk.On(target.Name) is { State: ReplicaState.Outdated, Mark: not null };
+
     private void Acknowledge(ModelDevice device, int number)
     {
         if (_hosts.Any(host => host.Device == device && host.IsWriting))
@@ -80,10 +94,12 @@ public sealed class DiskStorm
 
     private void Advance(Host host)
     {
+        _now += TimeSpan.FromSeconds(20);
         switch (_random.Next(8))
         {
             case 0 when _isLinkUp:
-                _drbd.Progress();
+                if (!_hosts.Any(IsResyncHeld))
+                    _drbd.Progress();
                 break;
             case 0:
                 _drbd.LoseConnection();
@@ -120,12 +136,22 @@ public sealed class DiskStorm
                     || _mistake == DiskMistake.PromoteOutdatedCopy
                         ? ReplicaIntent.Promote
                         : ReplicaIntent.Abandon;
-        var facts = new ReplicaFacts(view.Disk, host.Name, host.Device.State, intent)
+        var drbd = host.Device.State is { } state
+            ? state with
+            {
+                HasPendingIo = host.Device.Pending is not null,
+                Bytes = 1,
+                OutOfSyncBytes = host.Device.IsAllMarked ? 1 : 0,
+            }
+            : null;
+        var facts = new ReplicaFacts(view.Disk, host.Name, drbd, intent)
         {
+            Now = _now,
             PeerOwnsRole = view.Owner is not null && view.Owner != host,
             WasDetachedIntact = host.WasDetachedIntact,
-            IsAhead = host.Device.IsAhead,
         };
+        if (!host.Device.IsBroken && (ReplicaRules.NeedsEvidence(facts) || _random.Next(20) == 0))
+            facts = facts with { Evidence = host.Device.Evidence };
         if (intent == ReplicaIntent.Promote && ReplicaRules.IsPromoted(facts))
             host.IsWriting = true;
         else
@@ -190,6 +216,15 @@ public sealed class DiskStorm
             case Fault.Kill:
                 host.IsWriting = false;
                 break;
+            case Fault.Rollback or Fault.Blank when MayLoseData(host):
+                var kept = fault == Fault.Blank ? 0 : host.Device.Data.Count - LostWrites;
+                host.Device.Hidden = [.. host.Device.Data.Order().Skip(kept)];
+                host.Device.Data = host.Device.Data.Except(host.Device.Hidden);
+                host.Device.IsBlank = fault == Fault.Blank;
+                goto case Fault.Power;
+            case Fault.Enlarge when _store.Disk.HasEvidence && _random.Next(4) == 0:
+                host.Device.IsAllMarked = true;
+                goto case Fault.Power;
             case Fault.Power:
                 _drbd.PowerOff(host.Device);
                 host.IsWriting = false;
@@ -203,6 +238,24 @@ public sealed class DiskStorm
                     _drbd.Detach(host.Device);
                 break;
         }
+    }
+
+    /// <summary>
+    /// Whether the other copy stays current and has every write. An outdated copy must go back before its mark.
+    /// </summary>
+    private bool MayLoseData(Host host)
+    {
+        var other = _hosts.First(one => one != host);
+        return _store.Disk.HasEvidence
+            && other.Plan?.Record is null
+            && !(StateOf(host) == ReplicaState.Outdated && host.Device.Data.Count - LostWrites >= MarkOf(host)?.Settled)
+            && !_late.Exists(commit => ReferenceEquals(commit.Judged, _store))
+            && host.Device is { IsAhead: false, Data.Count: > LostWrites }
+            && other.Device is { IsInconsistent: false, IsBroken: false }
+            && _hosts.All(one => one.Device.Hidden.IsEmpty)
+            && other.Device.Data.IsSupersetOf(_acknowledged)
+            && StateOf(other) == ReplicaState.Current
+            && MarkOf(other) is not null;
     }
 
     /// <summary>Ends all faults. The only manual step is to replace a failed device.</summary>
@@ -221,10 +274,15 @@ public sealed class DiskStorm
                 && (_store.Owner is null || StateOf(_store.Owner) != ReplicaState.Current)
             )
                 _store = _store with { Owner = host };
-            host.IsWriting &= _store.Owner == host && host.Device.State is { HasData: true };
+
+            // In the product, a role that returns to a node starts there again.
+            host.IsWriting &=
+                _store.Owner == host
+                && host.Device.State is { HasData: true }
+                && StateOf(host) != ReplicaState.Unconfirmed;
             if (StateOf(host) == ReplicaState.Failed && host is { Device.State: null, Plan: null })
             {
-                (host.Device.Data, host.Device.IsInconsistent) = ([], true);
+                (host.Device.Data, host.Device.IsInconsistent, host.Device.HasForgotten) = ([], true, true);
                 Commit(host, _store, _store.Disk.With(host.Name, ReplicaState.Outdated, default));
             }
 
@@ -258,6 +316,9 @@ public sealed class DiskStorm
         Power,
         Agent,
         Disk,
+        Rollback,
+        Blank,
+        Enlarge,
     }
 
     /// <summary>The disk's record and the role's placement. Each instance is a revision.</summary>

@@ -22,6 +22,10 @@ internal sealed class DrbdModel(Action<ModelDevice, int> completed)
                     DrbdDisk.Unknown
                 );
                 break;
+            case (DrbdStep.Forget or DrbdStep.Invalidate, null) when !device.IsBroken:
+                (device.HasForgotten, device.IsAhead, device.CrashedAsPrimary) = (true, false, false);
+                device.IsInconsistent |= step == DrbdStep.Invalidate;
+                break;
             case (DrbdStep.Connect or DrbdStep.ConnectDiscarding, { Link: DrbdLink.StandAlone } state):
                 (device.State, device.Discards) = (state with { Link = DrbdLink.Connecting }, step != DrbdStep.Connect);
                 break;
@@ -34,7 +38,7 @@ internal sealed class DrbdModel(Action<ModelDevice, int> completed)
                 break;
             case (DrbdStep.PromoteAlone, { IsConnected: false, Disk: >= DrbdDisk.Consistent } state):
                 device.State = state with { IsPrimary = true, Disk = DrbdDisk.UpToDate, PeerDisk = DrbdDisk.Outdated };
-                device.IsAhead = true;
+                (device.IsAhead, device.HasForgotten) = (true, false);
                 break;
             case (DrbdStep.Resume or DrbdStep.Abort, not null):
                 if (step == DrbdStep.Abort)
@@ -115,10 +119,17 @@ internal sealed class DrbdModel(Action<ModelDevice, int> completed)
             Handshake();
         else if (Devices.FirstOrDefault(device => device.State?.Link == DrbdLink.SyncTarget) is { } target)
         {
-            (target.Data, target.IsInconsistent) = (PeerOf(target).Data, false);
+            if (target.HasForgotten || Devices.Any(device => device.IsAllMarked))
+                (target.Hidden, target.IsBlank) = ([], PeerOf(target).IsBlank);
+            (target.Data, target.IsInconsistent) = (PeerOf(target).Data.Except(target.Hidden), false);
             target.State = target.State! with { Disk = DrbdDisk.UpToDate };
             foreach (var device in Devices)
-                (device.IsAhead, device.CrashedAsPrimary) = (false, false);
+                (device.IsAhead, device.CrashedAsPrimary, device.HasForgotten, device.IsAllMarked) = (
+                    false,
+                    false,
+                    false,
+                    false
+                );
             SetLinks(DrbdLink.Connected);
         }
     }
@@ -176,7 +187,14 @@ internal sealed class DrbdModel(Action<ModelDevice, int> completed)
 
     private ModelDevice? FindSource()
     {
-        if ((Only(device => !device.IsInconsistent) ?? Only(device => device.IsAhead)) is { } newer)
+        if (
+            (
+                Only(device => !device.IsInconsistent)
+                ?? Only(device => !device.HasForgotten)
+                ?? Only(device => device.IsAhead)
+            ) is
+            { } newer
+        )
             return newer;
         return Devices[0].IsAhead ? Only(device => !device.Discards)
             : Devices.FirstOrDefault(device => device.CrashedAsPrimary) is { } crashed

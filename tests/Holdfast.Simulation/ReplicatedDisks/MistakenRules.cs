@@ -15,7 +15,28 @@ internal static class MistakenRules
                     Disk = facts.Disk.With(facts.Node, ReplicaState.Current, default),
                 },
                 (DiskMistake.TrustRestartedCopy, _) => facts with { WasDetachedIntact = true },
-                (DiskMistake.TrustCopyThatIsNotAhead, _) => facts with { IsAhead = true },
+                (DiskMistake.TrustCopyThatIsNotAhead, { Evidence: { } found }) => facts with
+                {
+                    Evidence = found with { IsAhead = true },
+                },
+                (DiskMistake.IgnoreJournal, { Evidence: { } found }) => facts with
+                {
+                    Evidence = found with { Journal = new(0, 0) },
+                },
+                (DiskMistake.ConnectUncheckedCopy, { Drbd: not null, Disk.HasEvidence: true }) => facts with
+                {
+                    Disk = facts.Disk with
+                    {
+                        Copies = [.. facts.Disk.Copies.Select(copy => copy with { IsChecked = true })],
+                    },
+                },
+                (DiskMistake.CompareOnlyWithCheckpoint, _) => facts with
+                {
+                    Disk = facts.Disk with
+                    {
+                        Copies = [.. facts.Disk.Copies.Select(copy => copy with { Found = null })],
+                    },
+                },
                 (DiskMistake.AbortBeforeKill, { Intent: ReplicaIntent.Release }) => facts with
                 {
                     Intent = ReplicaIntent.Abandon,

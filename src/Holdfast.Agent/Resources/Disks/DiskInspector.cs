@@ -16,7 +16,18 @@ public static class DiskInspector
     private const int Samples = 32;
     private const string ById = "/dev/disk/by-id";
     private static readonly TimeSpan ProbeLimit = TimeSpan.FromSeconds(20);
-    private static readonly string[] StablePrefixes = ["dm-uuid-", "wwn-", "nvme-eui.", "nvme-uuid.", "md-uuid-"];
+    private static readonly string[] StablePrefixes =
+    [
+        "dm-uuid-",
+        "wwn-",
+        "nvme-eui.",
+        "nvme-uuid.",
+        "md-uuid-",
+        "virtio-",
+        "scsi-",
+        "ata-",
+        "nvme-",
+    ];
 
     /// <param name="device"><c>UUID=…</c>, a block device or an image file.</param>
     /// <exception cref="HoldfastException">Codes <c>disk.*</c>.</exception>

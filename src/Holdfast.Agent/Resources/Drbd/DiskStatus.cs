@@ -18,7 +18,11 @@ internal static class DiskStatus
         var isAvailable = disk.Copies.Any(copy => copy.State == ReplicaState.Current && view.IsThere(copy.Node));
         var problems = disk.Copies.Select(copy => ProblemOf(view, disk, copy)).OfType<string>().ToList();
         var areBothRunning = activities is [not null, not null];
-        if ((problems.Count == 0 || areBothRunning) && activities.Any(activity => activity?.Link < DrbdLink.Connected))
+        if (PauseOf(disk) is { } pause)
+            problems.Add(pause);
+        else if (
+            (problems.Count == 0 || areBothRunning) && activities.Any(activity => activity?.Link < DrbdLink.Connected)
+        )
             problems.Add($"The copies are not connected. Check TCP port {disk.Port} between their addresses.");
         if (disk.DifferingBytes > 0)
             problems.Add(
@@ -53,8 +57,35 @@ internal static class DiskStatus
             problems,
             disk.VerifiedAt,
             disk.VerifyDue,
-            disk.DifferingBytes
+            disk.DifferingBytes,
+            disk.Pause?.Cause,
+            disk.ResyncRate
         );
+    }
+
+    public static string Describe(CopyDoubt doubt) =>
+        doubt switch
+        {
+            CopyDoubt.RolledBack => "is older than when it left, as after a revert to a snapshot",
+            CopyDoubt.Modified => "was written to while it was away",
+            CopyDoubt.OtherData => "no longer holds the disk's file system",
+            _ => "cannot prove that it is unchanged since it left",
+        };
+
+    public static string? PauseOf(DiskRecord disk)
+    {
+        var (source, resume) = (disk.Copies.MaxBy(copy => copy.State)!, $"'holdfast disk resume {disk.Name}'");
+        return disk.Pause switch
+        {
+            null => null,
+            { Cause: ResyncPauseCause.ReadError } =>
+                $"The resync has stopped, because {source.Device} on {source.Node} has unreadable blocks. Back up the "
+                    + $"files, and see the kernel log there. Once the blocks are rewritten, run {resume}.",
+            { Until: { } until, Attempts: var attempts } =>
+                $"The resync lost its connection {Plural.Of(attempts, "time")}. If the link answers pings, compare the "
+                    + $"MTU along it. The next attempt is at {Phrases.Instant(until)}, or after {resume}.",
+            _ => $"The resync is paused until you run {resume}.",
+        };
     }
 
     public static string? PromotionLoss(DiskRecord disk, DiskReplica copy)
@@ -63,6 +94,8 @@ internal static class DiskStatus
         var loss = copy switch
         {
             { State: ReplicaState.Current } => null,
+            { Doubt: { } doubt and not CopyDoubt.Unproven } =>
+                $"The copy {Describe(doubt)}, so the writes that it lacks are lost; how many is not known.",
             { CurrentUntil: null } => $"Any writes that reached only {other} are lost; how many is not known.",
             { State: ReplicaState.Unconfirmed } =>
                 $"Writes are lost only if the device on {copy.Node} failed just before the outage, "
@@ -80,6 +113,7 @@ internal static class DiskStatus
                     + $"holdfast disk replace {disk.Name} {copy.Node} --on NODE:DEVICE",
             _ when !view.IsThere(copy.Node) => $"Node {copy.Node} is down.",
             { Problem: { } problem } => $"Node {copy.Node}: {problem}",
+            { Doubt: { } doubt } => $"The copy on {copy.Node} {Describe(doubt)}. It needs a full resync.",
             { State: ReplicaState.Outdated } =>
                 $"The copy on {copy.Node} is outdated until it has resynchronized over TCP port {disk.Port}.",
             { State: ReplicaState.Unconfirmed } => $"The copy on {copy.Node} must be compared with the other one.",

@@ -40,14 +40,25 @@ internal sealed class DiskStore(IClusterStore store, ClusterFeed feed, EventJour
 
     private void Report(ClusterView view, DiskRecord next)
     {
+        var (disk, role) = (view.FindDisk(next.Name), view.RoleOfDisk(next.Name)?.Name.Value);
         foreach (var copy in next.Copies)
         {
-            if (view.FindDisk(next.Name)?.On(copy.Node) is { } before && before.State != copy.State)
+            if (disk?.On(copy.Node) is not { } before)
+                continue;
+            var subject = $"The copy of disk {next.Name} on {copy.Node}";
+            if (before.State != copy.State)
+                journal.Add("disk.copy-changed", $"{subject} is now {Phrases.Word(copy.State)}.", role);
+            if (copy.Doubt is { } doubt && doubt != before.Doubt)
                 journal.Add(
                     "disk.copy-changed",
-                    $"The copy of disk {next.Name} on {copy.Node} is now {Phrases.Word(copy.State)}.",
-                    view.RoleOfDisk(next.Name)?.Name.Value
+                    $"{subject} {DiskStatus.Describe(doubt)}. It gets a full resync.",
+                    role
                 );
+            if (before.Id == copy.Id && before.Device != copy.Device)
+                journal.Add("disk.copy-changed", $"{subject} was found on {copy.Device}, not {before.Device}.", role);
         }
+
+        if (next.Pause != disk?.Pause && DiskStatus.PauseOf(next) is { } pause)
+            journal.Add("disk.resync-paused", $"Disk {next.Name}: {pause}", role);
     }
 }

@@ -1,5 +1,4 @@
 using System.Globalization;
-using Holdfast.Agent.Resources.Disks;
 using Holdfast.Cluster.ReplicatedDisks;
 using Holdfast.Leash.Protocol;
 using Holdfast.Linux.Files;
@@ -11,6 +10,14 @@ internal sealed class DrbdDevice(DrbdModule module, int minor)
 {
     /// <summary>DRBD accepts at most 63 characters.</summary>
     public const int SecretLength = 48;
+
+    /// <summary>The most bytes per second for a resync or a comparison, unless the disk sets another.</summary>
+    public const long DefaultRate = 100 << 20;
+    private const int SectorBytes = 512;
+    private const string PassesErrorsNote = "passes-errors";
+
+    // A peer that answers pings but completes no write is given up after twice 3 s.
+    private static readonly string[] WriteTimeout = ["--timeout=30", "--ko-count=2"];
 
     private static readonly string[] DiskOptions =
     [
@@ -31,12 +38,14 @@ internal sealed class DrbdDevice(DrbdModule module, int minor)
         "--connect-int=2",
         "--ping-timeout=30",
         "--socket-check-timeout=5",
+        .. WriteTimeout,
     ];
 
     public string DevicePath => $"/dev/drbd{Minor}";
 
     public long Bytes =>
-        long.Parse(Sysfs.Attribute($"/sys/block/drbd{Minor}", "size") ?? "0", CultureInfo.InvariantCulture) * 512;
+        long.Parse(Sysfs.Attribute($"/sys/block/drbd{Minor}", "size") ?? "0", CultureInfo.InvariantCulture)
+        * SectorBytes;
 
     /// <summary>Gets the ID of the copy that is configured here, if any.</summary>
     public string? CopyId => ReadNote("copy");
@@ -48,36 +57,26 @@ internal sealed class DrbdDevice(DrbdModule module, int minor)
     /// <summary>Gets the directory that tells the helper and the next agent how the device is configured.</summary>
     private string Notes => Path.Join(module.Devices, Minor);
 
-    public DrbdState? Read() => ProcDrbd.Parse(ProcDrbd.ReadText(), minor);
+    public DrbdState? Read() =>
+        ProcDrbd.Parse(ProcDrbd.ReadText(), minor) is { } state
+            ? state with
+            {
+                Bytes = Bytes,
+                PassesErrors = File.Exists(Path.Join(Notes, PassesErrorsNote)),
+            }
+            : null;
+
+    public DrbdMetadata MetadataOf(DiskReplica copy) => new(module, minor, copy);
 
     /// <summary>Whether the connection was configured for a copy that has been replaced since.</summary>
     public bool HasOtherPeer(DiskReplica own, DiskReplica peer) =>
         ReadNote("endpoints") is { } endpoints && endpoints != Endpoints(own, peer);
 
-    public async Task CreateMetadataAsync(DiskReplica copy, bool isSource, CancellationToken stop)
-    {
-        await MetaAsync(copy, ["create-md", "--force"], stop);
-        await MetaAsync(copy, ["write-dev-uuid", copy.Id], stop);
-
-        // A first data generation, with the flags "consistent" and "was up to date". No promotion is ever forced.
-        if (isSource)
-            await MetaAsync(copy, ["set-gi", $"{copy.Id}:0:0:0:1:1", "--force"], stop);
-    }
-
-    /// <summary>Whether a detached copy has a bitmap UUID, which DRBD keeps until its peer has caught up.</summary>
-    public async Task<bool> IsAheadAsync(DiskRecord disk, DiskReplica copy, CancellationToken stop)
-    {
-        await module.LoadAsync(stop);
-        await RequireOwnDevicesAsync(disk, copy, stop);
-        var generations = await MetaAsync(copy, ["get-gi"], stop);
-        return generations.Split(':') is [_, var bitmap, ..] && bitmap.Any(digit => digit != '0');
-    }
-
     public async Task AttachAsync(DiskRecord disk, DiskReplica copy, CancellationToken stop)
     {
         await module.LoadAsync(stop);
-        await RequireOwnDevicesAsync(disk, copy, stop);
-        await MetaAsync(copy, ["apply-al"], stop);
+        module.SetHelper();
+        await MetadataOf(copy).PrepareAsync(stop);
         Directory.CreateDirectory(Notes);
         WriteNote("copy", copy.Id);
         await SetupAsync(["new-resource", Resource, "--on-no-data-accessible=io-error"], stop);
@@ -86,12 +85,31 @@ internal sealed class DrbdDevice(DrbdModule module, int minor)
         File.Delete(DiskRecords.DevicePrefix + disk.Name);
         File.CreateSymbolicLink(DiskRecords.DevicePrefix + disk.Name, DevicePath);
         string[] metadata = copy.Metadata is null ? [copy.Device, "internal"] : [copy.Metadata, "flexible"];
-        await SetupAsync(["attach", Minor, copy.Device, .. metadata, .. DiskOptions], stop);
+        await module.RunWithoutLimitAsync(
+            ["drbdsetup", "attach", Minor, copy.Device, .. metadata, .. DiskOptions, RateOf(disk)],
+            stop
+        );
+        WriteNote("rate", RateOf(disk));
         await SaveSizeAsync(stop);
     }
 
-    public Task ConnectAsync(DiskReplica own, DiskReplica peer, string secret, bool discard, CancellationToken stop)
+    /// <summary>Applies a changed rate, and this build's settings to a device that an earlier one configured.</summary>
+    public async Task ConfigureAsync(DiskRecord disk, DrbdState drbd, CancellationToken stop)
     {
+        if (ReadNote("rate") == RateOf(disk))
+            return;
+        await SetupAsync(["disk-options", Minor, RateOf(disk)], stop);
+        if (drbd.Link != DrbdLink.StandAlone && ReadNote("endpoints") is { } endpoints)
+            await SetupAsync(["net-options", .. endpoints.Split(' '), .. WriteTimeout], stop);
+        WriteNote("rate", RateOf(disk));
+    }
+
+    public Task ConnectAsync(ReplicaFacts facts, string secret, bool discard, CancellationToken stop)
+    {
+        var (own, peer) = (facts.Own, facts.Peer);
+
+        // Both nodes must agree on checksums, and a release that knows no evidence does not set them.
+        string[] checksums = facts.Disk.HasEvidence ? ["--csums-alg=sha256"] : [];
         File.Delete(Path.Join(Notes, "peer-outdated")); // An agent that was killed during a promotion leaves it.
         WriteNote("endpoints", Endpoints(own, peer));
         string[] connect =
@@ -100,6 +118,7 @@ internal sealed class DrbdDevice(DrbdModule module, int minor)
             Resource,
             .. Endpoints(own, peer).Split(' '),
             .. NetOptions,
+            .. checksums,
             $"--shared-secret={secret}",
         ];
         return SetupAsync(discard ? [.. connect, "--discard-my-data"] : connect, stop);
@@ -113,17 +132,43 @@ internal sealed class DrbdDevice(DrbdModule module, int minor)
             var endpoints = ReadNote("endpoints") ?? throw DrbdModule.Failure($"{DevicePath} was connected manually.");
             await SetupAsync(["disconnect", .. endpoints.Split(' '), "--force"], stop);
         }
+
+        if (Read() is { PassesErrors: true, Disk: not DrbdDisk.Diskless })
+            await PassErrorsAsync(pass: false, stop);
     }
 
-    /// <param name="isAlone">Whether the store has recorded the peer as outdated.</param>
+    public async Task PassErrorsAsync(bool pass, CancellationToken stop)
+    {
+        if (pass)
+            WriteNote(PassesErrorsNote, "");
+        await SetupAsync(["disk-options", Minor, $"--on-io-error={(pass ? "pass_on" : "detach")}"], stop);
+        if (!pass)
+            File.Delete(Path.Join(Notes, PassesErrorsNote));
+    }
+
+    public Task HoldResyncAsync(bool hold, CancellationToken stop) =>
+        SetupAsync([hold ? "pause-sync" : "resume-sync", Minor], stop);
+
+    public Task DetachAsync(CancellationToken stop) => SetupAsync(["detach", Minor, "--force"], stop);
+
+    /// <summary>Starts a generation in which no block differs from the previous one.</summary>
+    public Task ClearBitmapAsync(CancellationToken stop) =>
+        module.RunWithoutLimitAsync(["drbdsetup", "new-current-uuid", Minor, "--clear-bitmap"], stop);
+
+    /// <param name="step">Unless it is a plain promotion, the store has recorded the peer as outdated.</param>
     /// <param name="run">Runs the command.</param>
-    public async Task PromoteAsync(bool isAlone, Func<string[], Task> run)
+    public async Task PromoteAsync(DrbdStep step, Func<string[], Task> run)
     {
         try
         {
-            if (isAlone)
+            if (step != DrbdStep.Promote)
+            {
+                module.SetHelper();
                 WriteNote("peer-outdated", "");
-            await run(["drbdsetup", "primary", Minor]);
+            }
+
+            string[] options = step == DrbdStep.PromoteForced ? ["--force"] : [];
+            await run(["drbdsetup", "primary", Minor, .. options]);
         }
         finally
         {
@@ -138,9 +183,14 @@ internal sealed class DrbdDevice(DrbdModule module, int minor)
     public Task AbortAsync(CancellationToken stop) =>
         module.RunAsync(ReplicatedMounts.AbortCommand(DevicePath, module.Devices), stop);
 
-    public Task VerifyAsync(CancellationToken stop) => SetupAsync(["verify", Minor, "--start=0"], stop);
+    public Task VerifyAsync(long start, long end, CancellationToken stop) =>
+        SetupAsync(["verify", Minor, Option("start", start / SectorBytes), Option("stop", end / SectorBytes)], stop);
 
-    public Task ResizeAsync(CancellationToken stop) => SetupAsync(["resize", Minor], stop);
+    /// <summary>Ends the comparison that this node has started, by moving its last sector.</summary>
+    public Task StopVerifyAsync(CancellationToken stop) => SetupAsync(["verify", Minor, "--stop=1"], stop);
+
+    public Task ResizeAsync(CancellationToken stop) =>
+        module.RunWithoutLimitAsync(["drbdsetup", "resize", Minor], stop);
 
     /// <summary>Saves where internal metadata is, so that it is found after the device has been enlarged.</summary>
     public Task SaveSizeAsync(CancellationToken stop) => SetupAsync(["check-resize", Minor], stop);
@@ -156,32 +206,10 @@ internal sealed class DrbdDevice(DrbdModule module, int minor)
             Directory.Delete(Notes, recursive: true);
     }
 
-    // A name such as /dev/sdb may belong to another disk after a reboot, which a resync would overwrite.
-    private async Task RequireOwnDevicesAsync(DiskRecord disk, DiskReplica copy, CancellationToken stop)
-    {
-        const string Hint = "Attach the right device, or run 'holdfast disk replace'.";
-        if (!copy.Id.Equals(await ReadIdAsync(copy, stop), StringComparison.OrdinalIgnoreCase))
-            throw DrbdModule.Failure($"{copy.Metadata ?? copy.Device} belongs to another DRBD device.", Hint);
-        if (copy.Metadata is null)
-            return;
-        var data = await DiskInspector.InspectAsync(copy.Device, stop);
-        var isNew = data.Content is null && copy is { State: not ReplicaState.Current, CurrentUntil: null };
-        if (data.Uuid != disk.AdoptedUuid && !isNew && data.StablePath != copy.Device)
-            throw DrbdModule.Failure($"{copy.Device} does not hold file system {disk.AdoptedUuid}.", Hint);
-    }
+    private static string Option(string name, long value) =>
+        string.Create(CultureInfo.InvariantCulture, $"--{name}={value}");
 
-    private async Task<string> ReadIdAsync(DiskReplica copy, CancellationToken stop)
-    {
-        try
-        {
-            return await MetaAsync(copy, ["read-dev-uuid"], stop);
-        }
-        catch (HoldfastException) when (copy.Metadata is null)
-        {
-            await MetaAsync(copy, ["check-resize"], stop);
-            return await MetaAsync(copy, ["read-dev-uuid"], stop);
-        }
-    }
+    private static string RateOf(DiskRecord disk) => Option("c-max-rate", (disk.ResyncRate ?? DefaultRate) >> 10);
 
     private string Endpoints(params DiskReplica[] copies) =>
         string.Join(
@@ -198,10 +226,4 @@ internal sealed class DrbdDevice(DrbdModule module, int minor)
 
     private Task<string> SetupAsync(string[] arguments, CancellationToken stop) =>
         module.RunAsync(["drbdsetup", .. arguments], stop);
-
-    private Task<string> MetaAsync(DiskReplica copy, string[] arguments, CancellationToken stop)
-    {
-        string[] place = copy.Metadata is null ? [copy.Device, "internal"] : [copy.Metadata, "flex-external"];
-        return module.RunAsync(["drbdmeta", Minor, "v08", .. place, .. arguments], stop);
-    }
 }

@@ -22,6 +22,8 @@ internal static partial class ProcDrbd
             IsPrimary = Field("role") == "Primary",
             IsPeerPrimary = Field("peerRole") == "Primary",
             IsSuspended = Field("io") == "s",
+            IsResyncHeld = Field("held") == "u",
+            HasPendingIo = Field("pending") != "0",
             OutOfSyncBytes = long.Parse(Field("oos"), CultureInfo.InvariantCulture) * 1024,
             Percent = double.TryParse(Field("percent"), CultureInfo.InvariantCulture, out var percent) ? percent : null,
         };
@@ -47,8 +49,8 @@ internal static partial class ProcDrbd
 
     [GeneratedRegex(
         @"(?<minor>\d+): cs:(?<link>\w+)"
-            + @"( ro:(?<role>\w+)/(?<peerRole>\w+) ds:(?<disk>\w+)/(?<peerDisk>\w+) . (?<io>[rs]).*\n"
-            + @".* oos:(?<oos>\d+)(\n\s+\[.*: *(?<percent>[\d.]+)%)?)?"
+            + @"( ro:(?<role>\w+)/(?<peerRole>\w+) ds:(?<disk>\w+)/(?<peerDisk>\w+) . (?<io>[rs])..(?<held>.).*\n"
+            + @".* ap:(?<pending>\S+) .* oos:(?<oos>\d+)(\n\s+\[.*: *(?<percent>[\d.]+)%)?)?"
     )]
     private static partial Regex Device();
 }

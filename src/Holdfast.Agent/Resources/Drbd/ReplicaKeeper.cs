@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.ReplicatedDisks;
 using Holdfast.Leash.Protocol;
@@ -11,21 +10,23 @@ namespace Holdfast.Agent.Resources.Drbd;
 internal sealed class ReplicaKeeper(ReplicaServices services, int port) : IDisposable
 {
     private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(250);
-    private static readonly TimeSpan AttachInterval = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan SecretLimit = TimeSpan.FromSeconds(3);
 
     /// <summary>How long an error lasts before it is reported. A demotion fails while udev reads the device.</summary>
     private static readonly TimeSpan ProblemDelay = TimeSpan.FromSeconds(5);
 
     private readonly SemaphoreSlim _turn = new(1);
-    private readonly ReplicaVerifier _verifier = new();
     private (long Incarnation, long SeenAt)? _expiry;
     private (string Message, long Since)? _problem;
-    private long? _attachedAt;
-    private long _savedBytes;
     private bool _wasDetachedIntact;
 
     public DrbdDevice Device { get; } = new(services.Module, port);
+
+    private ResyncGuard Guard => field ??= new(Device);
+
+    private ReplicaPlanner Planner => field ??= new(services, Device);
+
+    private ReplicaUpkeep Upkeep => field ??= new(services, Device);
 
     public async Task RunAsync(CancellationToken stop)
     {
@@ -73,12 +74,12 @@ internal sealed class ReplicaKeeper(ReplicaServices services, int port) : IDispo
                             return;
                         else if (
                             mayAct
-                            && await PlanAsync(facts, stop) is { } plan
+                            && await Planner.PlanAsync(view, facts, stop) is { } plan
                             && await ApplyAsync(view, facts, plan, run, stop)
                         )
                             continue;
                     }
-                    catch (Exception error) when (IsDeviceError(error) || error is StoreUnavailableException)
+                    catch (Exception error) when (DrbdModule.IsDeviceError(error) || error is StoreUnavailableException)
                     {
                         reportWaiting($"promoting replicated disk {name}: {error.Message}");
                     }
@@ -104,7 +105,7 @@ internal sealed class ReplicaKeeper(ReplicaServices services, int port) : IDispo
                     {
                         await Device.DemoteAsync(stop);
                     }
-                    catch (Exception error) when (IsDeviceError(error))
+                    catch (Exception error) when (DrbdModule.IsDeviceError(error))
                     {
                         // The loop retries and reports it. The next owner does not depend on it.
                         await services.Time.PauseAsync(Poll, stop);
@@ -139,11 +140,17 @@ internal sealed class ReplicaKeeper(ReplicaServices services, int port) : IDispo
         await Device.DownAsync(stop);
     }
 
-    public void Dispose() => _turn.Dispose();
+    /// <summary>Ends this node's segment of a comparison, if it is in the way. The caller has the turn.</summary>
+    public Task StopVerifyingAsync(CancellationToken stop) =>
+        Observe(services.Store.View, ReplicaIntent.Keep) is { } facts
+            ? Upkeep.StopVerifyingAsync(facts, stop)
+            : Task.CompletedTask;
 
-    private static bool IsDeviceError(Exception error) =>
-        error is IOException or UnauthorizedAccessException or Win32Exception
-        || error is HoldfastException { Code: "disk.drbd" or "disk.not-found" or "disk.unreadable" or "secret.sealed" };
+    public void Dispose()
+    {
+        Guard.Dispose();
+        _turn.Dispose();
+    }
 
     private bool IsStale(ReplicaFacts facts) => facts.Drbd is not null && Device.CopyId != facts.Own.Id;
 
@@ -154,6 +161,8 @@ internal sealed class ReplicaKeeper(ReplicaServices services, int port) : IDispo
                 Now = services.Time.GetUtcNow(),
                 PeerOwnsRole = view.OwnerOfDisk(disk.Name) == disk.PeerOf(services.Node).Node,
                 WasDetachedIntact = _wasDetachedIntact,
+                IsRewriting = view.RoleOfDisk(disk.Name)?.WriteBack is not null,
+                Format = view.Settings!.Format,
             }
             : null;
 
@@ -176,7 +185,7 @@ internal sealed class ReplicaKeeper(ReplicaServices services, int port) : IDispo
             )
                 await RemoveAsync(stop);
         }
-        catch (Exception error) when (IsDeviceError(error))
+        catch (Exception error) when (DrbdModule.IsDeviceError(error))
         {
             var message = $"{error.Message} {(error as HoldfastException)?.Hint}".TrimEnd();
             _problem = (message, _problem?.Since ?? services.Time.GetTimestamp());
@@ -188,41 +197,27 @@ internal sealed class ReplicaKeeper(ReplicaServices services, int port) : IDispo
 
     private async Task<bool> StepAsync(ClusterView view, ReplicaFacts facts, CancellationToken stop)
     {
+        if (await Guard.DetachIfWriteFailedAsync(stop))
+            return true;
         if (facts.Drbd is { IsPrimary: true } or { IsSuspended: true })
             facts = facts with { Intent = await IntentAsync(view.OwnerOfDisk(facts.Disk.Name) == services.Node, stop) };
-        var verified = _verifier.Observe(facts);
+        var verified = Upkeep.Verifier.Observe(facts);
         var plan =
             facts.Drbd is { Link: not DrbdLink.StandAlone } && Device.HasOtherPeer(facts.Own, facts.Peer)
                 ? ReplicaPlan.Do(DrbdStep.Disconnect)
-                : await PlanAsync(facts, stop) ?? (verified is null ? null : new(verified));
+                : await Planner.PlanAsync(view, facts, stop) ?? (verified is null ? null : new(verified));
         if (plan is not null)
             return await ApplyAsync(view, facts, plan, command => services.Module.RunAsync(command, stop), stop);
 
-        if (facts.Drbd is { IsMirrored: true } && Device.Bytes is var bytes && bytes != _savedBytes)
+        if (facts.Drbd is { Disk: > DrbdDisk.Diskless } drbd)
         {
-            await Device.SaveSizeAsync(stop);
-            _savedBytes = bytes;
-        }
-
-        if (ReplicaVerifier.IsDue(facts))
-        {
-            await Device.VerifyAsync(stop);
-            _verifier.Started(facts);
+            await Guard.FollowAsync(facts, drbd, stop);
+            await Upkeep.RunAsync(facts, drbd, stop);
         }
 
         if (facts.Drbd is not null || facts.Own.State == ReplicaState.Failed)
             _problem = null;
         return false;
-    }
-
-    private async Task<ReplicaPlan?> PlanAsync(ReplicaFacts facts, CancellationToken stop)
-    {
-        if (facts.Drbd is null && _attachedAt is { } last && services.Time.GetElapsedTime(last) < AttachInterval)
-            return null;
-        if (!ReplicaRules.NeedsMetadata(facts))
-            return ReplicaRules.Next(facts);
-        _attachedAt = services.Time.GetTimestamp();
-        return ReplicaRules.Next(facts with { IsAhead = await Device.IsAheadAsync(facts.Disk, facts.Own, stop) });
     }
 
     private async Task<ReplicaIntent> IntentAsync(bool isOwner, CancellationToken stop)
@@ -256,17 +251,27 @@ internal sealed class ReplicaKeeper(ReplicaServices services, int port) : IDispo
         {
             if (step == DrbdStep.Abort)
                 _wasDetachedIntact |= facts.Drbd!.Disk == DrbdDisk.UpToDate;
-            else if (step == DrbdStep.Attach)
-                (_wasDetachedIntact, _attachedAt) = (false, services.Time.GetTimestamp());
+            else if (step is DrbdStep.Attach or DrbdStep.Forget or DrbdStep.Invalidate)
+            {
+                _wasDetachedIntact = false;
+                Planner.NoteAttempt();
+            }
+
             await (
                 step switch
                 {
                     DrbdStep.Attach => Device.AttachAsync(facts.Disk, facts.Own, stop),
+                    DrbdStep.Forget or DrbdStep.Invalidate => Device
+                        .MetadataOf(facts.Own)
+                        .ForgetAsync(step == DrbdStep.Invalidate, stop),
+                    DrbdStep.Detach => Device.DetachAsync(stop),
                     DrbdStep.Connect => ConnectAsync(facts, discard: false, stop),
                     DrbdStep.ConnectDiscarding => ConnectAsync(facts, discard: true, stop),
                     DrbdStep.Disconnect => Device.DisconnectAsync(stop),
-                    DrbdStep.Promote => Device.PromoteAsync(isAlone: false, promote),
-                    DrbdStep.PromoteAlone => Device.PromoteAsync(isAlone: true, promote),
+                    DrbdStep.Promote or DrbdStep.PromoteAlone or DrbdStep.PromoteForced => Device.PromoteAsync(
+                        step,
+                        promote
+                    ),
                     DrbdStep.Resume => Device.ResumeAsync(stop),
                     DrbdStep.Abort => Device.AbortAsync(stop),
                     DrbdStep.Demote => Device.DemoteAsync(stop),
@@ -286,7 +291,8 @@ internal sealed class ReplicaKeeper(ReplicaServices services, int port) : IDispo
         try
         {
             var secret = await services.OpenSecret(stop).WaitAsync(SecretLimit, services.Time, stop);
-            await Device.ConnectAsync(facts.Own, facts.Peer, secret, discard, stop);
+            await Guard.PrepareAsync(facts, stop);
+            await Device.ConnectAsync(facts, secret, discard, stop);
         }
         catch (TimeoutException)
         {

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Holdfast.Agent.Resources.Disks;
+using Holdfast.Agent.Resources.Drbd.Evidence;
 using Holdfast.Agent.Resources.Processes;
 using Holdfast.Cluster.ReplicatedDisks;
 using Holdfast.Contracts.DisasterRecovery;
@@ -16,6 +17,7 @@ internal sealed class ReplicaSetup(ReplicaServices services, ReplicaKeeper keepe
     private const long MinimumBytes = 16 << 20;
     private const long MinimumXfsBytes = 301 << 20;
     private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan VerifyStopLimit = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan LookupLimit = TimeSpan.FromSeconds(20);
 
     private DrbdDevice Device => keeper.Device;
@@ -75,10 +77,10 @@ internal sealed class ReplicaSetup(ReplicaServices services, ReplicaKeeper keepe
     public async Task<ReplicaSurvey> SurveyAsync(ReplicaOrder order, CancellationToken stop)
     {
         var copy = order.Disk.On(services.Node)!;
-        var data = await DiskInspector.InspectAsync(copy.Device, stop);
+        var data = await InspectAsync(order, copy.Device, stop);
         RequireSuitable(data, order.FileSystem == "xfs" ? MinimumXfsBytes : MinimumBytes, order.Adopt);
         await RequireNotInFstabAsync(data.Path, stop);
-        var metadata = copy.Metadata is null ? null : await DiskInspector.InspectAsync(copy.Metadata, stop);
+        var metadata = copy.Metadata is null ? null : await InspectAsync(order, copy.Metadata, stop);
         if (metadata is not null)
         {
             var isSame = BlockDevices.Resolve(metadata.Path) == BlockDevices.Resolve(data.Path);
@@ -89,7 +91,7 @@ internal sealed class ReplicaSetup(ReplicaServices services, ReplicaKeeper keepe
             );
         }
 
-        await services.Module.LoadAsync(stop);
+        await services.Module.RequireHelperAsync(stop);
         if (order.FileSystem is { } type && CommandCheck.FindProgram($"mkfs.{type}") is null)
             throw DrbdModule.Failure($"mkfs.{type} is not installed.", "Install it.");
         if (Device.CopyId is null && Device.Read() is not null)
@@ -107,6 +109,14 @@ internal sealed class ReplicaSetup(ReplicaServices services, ReplicaKeeper keepe
         );
     }
 
+    /// <summary>Zeroes a new copy's device if that is cheap, and returns whether it was.</summary>
+    public async Task<bool> TryZeroAsync(ReplicaOrder order, CancellationToken stop)
+    {
+        var device = (await SurveyAsync(order, stop)).Copy.Device;
+        using var reader = new DirectReader(device);
+        return await Task.Run(() => DeviceZeroing.TryZero(device, reader.Bytes, services.Time, stop), stop);
+    }
+
     /// <summary>Writes the metadata, and the file system of a first copy.</summary>
     public Task InitializeAsync(ReplicaOrder order, CancellationToken stop) =>
         keeper.ExclusivelyAsync(
@@ -115,12 +125,28 @@ internal sealed class ReplicaSetup(ReplicaServices services, ReplicaKeeper keepe
                 var copy = order.Disk.On(services.Node)!;
                 await SurveyAsync(order, stop);
                 await keeper.RemoveAsync(stop);
-                await Device.CreateMetadataAsync(copy, isSource: order.Adopt || order.FileSystem is not null, stop);
+                var (metadata, isSource) = (Device.MetadataOf(copy), order.Adopt || order.FileSystem is not null);
+                await metadata.CreateAsync(stop);
+                if (order.AreZeroed)
+                {
+                    // DRBD marks every block when it first attaches a device.
+                    await Device.AttachAsync(order.Disk, copy, stop);
+                    await Device.ClearBitmapAsync(stop);
+                    await Device.DownAsync(stop);
+                }
+
+                // The source's ID is the first generation. A zeroed target has that generation too.
+                if (isSource || order.AreZeroed)
+                    await metadata.SetGenerationAsync(
+                        isSource ? copy.Id : order.Disk.PeerOf(copy.Node).Id,
+                        isSource,
+                        stop
+                    );
                 if (order.FileSystem is not { } type)
                     return;
                 await Device.AttachAsync(order.Disk, copy, stop);
-                await Device.PromoteAsync(isAlone: true, command => services.Module.RunAsync(command, stop));
-                await CreateFileSystemAsync(type, copy, stop);
+                await Device.PromoteAsync(DrbdStep.PromoteAlone, command => services.Module.RunAsync(command, stop));
+                await CreateFileSystemAsync(type, copy, order.AreZeroed, stop);
             },
             stop
         );
@@ -139,15 +165,23 @@ internal sealed class ReplicaSetup(ReplicaServices services, ReplicaKeeper keepe
                 if (
                     view.FindDisk(name) is not { } disk
                     || disk.Copies.Any(copy => copy.State != ReplicaState.Current)
-                    || Device.Read() is not { IsMirrored: true, Link: DrbdLink.Connected, OutOfSyncBytes: 0 }
+                    || Device.Read() is not { IsMirrored: true, OutOfSyncBytes: 0 }
                     || !await services.Store.TryCommitAsync(
                         view,
                         name,
-                        disk.WithOnly(services.Node, services.Time.GetUtcNow()),
+                        disk.WithResyncFrom(services.Node, services.Time.GetUtcNow()),
                         stop
                     )
                 )
-                    throw DrbdModule.Failure($"Disk {name} is not healthy, or is being verified.", "Try again later.");
+                    throw DrbdModule.Failure($"Disk {name} is not healthy.", "Try again later.");
+                await keeper.StopVerifyingAsync(stop);
+                for (var since = services.Time.GetTimestamp(); Device.Read() is { Link: DrbdLink.Verifying }; )
+                {
+                    if (services.Time.GetElapsedTime(since) > VerifyStopLimit)
+                        throw DrbdModule.Failure($"Disk {name} is being verified.", "Try again later.");
+                    await services.Time.PauseAsync(Poll, stop);
+                }
+
                 await Device.ResizeAsync(stop);
                 for (
                     var wait = 0;
@@ -158,7 +192,7 @@ internal sealed class ReplicaSetup(ReplicaServices services, ReplicaKeeper keepe
             },
             stop
         );
-        await services.Module.RunAsync(
+        await services.Module.RunWithoutLimitAsync(
             mount.FileSystem == "xfs" ? ["xfs_growfs", mount.Target] : ["resize2fs", Device.DevicePath],
             stop
         );
@@ -168,14 +202,38 @@ internal sealed class ReplicaSetup(ReplicaServices services, ReplicaKeeper keepe
         (long Disk, long FileSystem) ReadSizes() => (Device.Bytes, new DriveInfo(mount.Target).TotalSize);
     }
 
-    private async Task CreateFileSystemAsync(string type, DiskReplica copy, CancellationToken stop)
+    // No advice may tell anybody to erase a device that holds a copy.
+    private async Task<DiskFacts> InspectAsync(ReplicaOrder order, string path, CancellationToken stop)
     {
-        // Discarding a large device can take longer than the request may. A small ext4 would get 1 KiB blocks,
+        var device = await DiskInspector.InspectAsync(path, stop);
+        if (device is { UsedBy: not null } or { Content: null, IsBlank: true } or { SectorBytes: null })
+            return device;
+        var metadata = DrbdSuperblock.Find(path, isExternal: false, order.Disk.Port)
+            ?? DrbdSuperblock.Find(path, isExternal: true, order.Disk.Port);
+        if (order.Replaces is { } old && (metadata?.Is(old) ?? HasAdoptedData(order.Disk)))
+            return device with { Content = null, IsBlank = true };
+        var user = services
+            .Store.View.AllDisks()
+            .FirstOrDefault(disk =>
+                disk.On(services.Node) is { State: not ReplicaState.Failed } copy
+                && (metadata?.Is(copy.Id) ?? HasAdoptedData(disk))
+            );
+        return user is null ? device : device with { UsedBy = $"a copy of replicated disk {user.Name}" };
+
+        bool HasAdoptedData(DiskRecord disk) => disk.AdoptedUuid is not null && CopyLocator.HasFileSystem(disk, path);
+    }
+
+    private async Task CreateFileSystemAsync(string type, DiskReplica copy, bool isZeroed, CancellationToken stop)
+    {
+        // A resync would copy every block that was discarded. A small ext4 would get 1 KiB blocks,
         // and then a journal that is too small for growing it online.
-        string[] options = type == "xfs" ? ["-K"] : ["-E", "nodiscard", "-b", "4096"];
+        string[] options =
+            type == "xfs"
+                ? ["-K"]
+                : ["-E", isZeroed ? "nodiscard,assume_storage_prezeroed=1" : "nodiscard", "-b", "4096"];
         try
         {
-            await services.Module.RunAsync([$"mkfs.{type}", "-q", .. options, Device.DevicePath], stop);
+            await services.Module.RunWithoutLimitAsync([$"mkfs.{type}", "-q", .. options, Device.DevicePath], stop);
         }
         catch (HoldfastException error)
         {

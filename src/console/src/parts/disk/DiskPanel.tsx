@@ -10,6 +10,7 @@ import { Panel } from '../Panel';
 import { Link } from '../router';
 import { When } from '../When';
 import { CopyActions } from './CopyActions';
+import { ResyncActions } from './ResyncActions';
 
 const copyTones = { current: 'ok', unconfirmed: 'warn', outdated: 'warn', failed: 'bad' } as const;
 const links = {
@@ -65,13 +66,15 @@ export function DiskPanel({ disk }: { disk: ReplicatedDisk }) {
   );
 }
 
-function DiskActions({ disk: { name, owner, role } }: { disk: ReplicatedDisk }) {
+function DiskActions({ disk }: { disk: ReplicatedDisk }) {
+  const { name, owner, role } = disk;
   const common = { params: { disk: name }, touches };
   return (
     <Group gap="xs">
       <Act needs="POST /disks/{disk}/verify" {...common} label={`Verify ${name}`}>
         Verify
       </Act>
+      <ResyncActions disk={disk} />
       {owner && (
         <Act
           needs="POST /disks/{disk}/grow"
