@@ -18,6 +18,7 @@ namespace Holdfast.Contracts.Nodes;
     [
         typeof(NodeNameConverter), typeof(RoleNameConverter), typeof(ResourceNameConverter), typeof(EpochConverter), typeof(PropertyValueConverter),
         typeof(CamelCaseEnum<DiskHealth>), typeof(CamelCaseEnum<ReplicaState>),
+        typeof(CamelCaseEnum<ResyncPauseCause>),
         typeof(CamelCaseEnum<DrbdLink>), typeof(CamelCaseEnum<DrbdDisk>),
         typeof(CamelCaseEnum<Volumes.VolumeState>), typeof(CamelCaseEnum<Volumes.VolumeMountState>),
         typeof(CamelCaseEnum<PlacementPhase>), typeof(CamelCaseEnum<Cluster.Migration.MigrationStage>), typeof(CamelCaseEnum<DesiredState>), typeof(CamelCaseEnum<ChangeKind>), typeof(CamelCaseEnum<NodeKind>), typeof(CamelCaseEnum<NodeIntent>), typeof(CamelCaseEnum<AccessLevel>), typeof(CamelCaseEnum<FindingLevel>), typeof(CamelCaseEnum<JobState>), typeof(CamelCaseEnum<JobStatus>), typeof(CamelCaseEnum<RunStatus>), typeof(CamelCaseEnum<LookKind>), typeof(CamelCaseEnum<SnapshotAct>), typeof(CamelCaseEnum<VaultAct>), typeof(CamelCaseEnum<VaultWorkKind>), typeof(CamelCaseEnum<SharedVolumePlace>),
