@@ -14,9 +14,11 @@ public sealed class ReplicaVerifier
         && AreBothCurrent(facts)
         && facts.Drbd is { IsMirrored: true, Link: DrbdLink.Connected };
 
-    /// <summary>Whether this node's segment is in the way of a resync, as when the disk grows.</summary>
+    /// <summary>Whether this node's segment is no longer wanted, or is in the way of a resync.</summary>
     public static bool MustStop(ReplicaFacts facts) =>
-        facts.Drbd is { Link: DrbdLink.Verifying } && IsVerifier(facts) && !AreBothCurrent(facts);
+        facts.Drbd is { Link: DrbdLink.Verifying }
+        && IsVerifier(facts)
+        && !(AreBothCurrent(facts) && facts.Disk.VerifyDue <= facts.Now);
 
     /// <summary>Returns where the next segment ends. A record without progress has only one.</summary>
     public static long SegmentEnd(ReplicaFacts facts) =>

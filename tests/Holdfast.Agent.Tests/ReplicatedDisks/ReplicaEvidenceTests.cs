@@ -124,6 +124,10 @@ public sealed class ReplicaEvidenceTests
         Assert.Equal((ReplicaVerifier.SegmentBytes, null), (first.VerifiedBytes, first.VerifiedAt));
         Assert.Equal((0, facts.Now, null), (second.VerifiedBytes, second.VerifiedAt, second.VerifyDue));
 
+        var running = facts with { Drbd = Mirrored with { Link = DrbdLink.Verifying } };
+        Assert.False(ReplicaVerifier.MustStop(running));
+        Assert.True(ReplicaVerifier.MustStop(running with { Disk = second }));
+
         static DiskRecord RunSegment(ReplicaFacts facts)
         {
             var verifier = new ReplicaVerifier();
