@@ -40,7 +40,10 @@ needs_of() {
         needs+=("${shared_volume_needs[@]}" "${recovery_needs[@]}" "${machine_needs[@]}" "${type_needs[@]}")
         needs+=("${console_needs[@]}")
         ;;
-      replicated-disks) needs+=("${machine_needs[@]}" "${console_needs[@]}" drbdsetup socat smbd smbclient) ;;
+      replicated-disks)
+        needs+=("${machine_needs[@]}" "${console_needs[@]}" "${recovery_needs[@]}" mkfs.xfs)
+        needs+=(drbdsetup socat smbd smbclient)
+        ;;
       two-servers) needs+=("${recovery_needs[@]}" "${container_needs[@]}" "${machine_needs[@]}" smbclient) ;;
       disaster)
         needs+=("${recovery_needs[@]}" "${container_needs[@]}" "${console_needs[@]}" "${database_needs[@]}" sqlite3)

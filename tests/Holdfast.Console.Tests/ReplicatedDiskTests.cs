@@ -40,13 +40,27 @@ public sealed class ReplicatedDiskTests(Browser browser)
             null,
             0
         );
-        var body = JsonSerializer.Serialize(new([disk]), ApiJson.Default.ReplicatedDiskList);
         await window.Page.RouteAsync("**/api/v1/disks", route =>
-            route.FulfillAsync(new() { ContentType = "application/json", Body = body })
+            route.FulfillAsync(
+                new()
+                {
+                    ContentType = "application/json",
+                    Body = JsonSerializer.Serialize(new([disk]), ApiJson.Default.ReplicatedDiskList),
+                }
+            )
         );
+        await window.Page.RouteAsync("**/api/v1/disks/data/{pause,resume}", route =>
+        {
+            var isPause = route.Request.Url.EndsWith("/pause", StringComparison.Ordinal);
+            disk = disk with { ResyncPause = isPause ? ResyncPauseCause.Requested : null };
+            return route.FulfillAsync(new() { ContentType = "application/json", Body = """{"message":"Done."}""" });
+        });
 
         await window.SeesAsync("Secondary, resync target (42%)");
         await window.CheckPageAsync("disk-list");
+        await window.PressAsync("Pause the resync of data");
+        await window.PressAsync("Resume the resync of data");
+        await window.SeesAsync("Pause resync");
         await window.PressAsync("Promote data on b");
         await window.SeesAsync("All writes since noon are lost.");
         Assert.Empty(window.Faults);

@@ -46,6 +46,7 @@ internal sealed class ClusterBackups(
         backup = backup with { Records = guards.StopRoles(backup.Records) };
         if (another) RestoreTarget.RequireEmpty(backup, present);
         else RestoreTarget.RequireSameDatabases(backup.ToView(), operations.Situation().View);
+        if (!another) RestoreTarget.RequireSafeStorage(backup.ToView(), operations.Situation().View);
         var wanted = another || !backup.IsSealedLike(present) ? Resealed(backup, request, present) : backup.Records;
         if (present.Records.TryGetValue(UnsavedSheets.Key, out var vaults)) UnsavedSheets.RequireKept(vaults.Value, wanted.GetValueOrDefault(UnsavedSheets.Key));
         var steps = RestorePlan.Steps(wanted, present, another);

@@ -33,6 +33,26 @@ internal static class RestoreTarget
             );
     }
 
+    /// <summary>Refuses the changes to a role's storage that <c>apply</c> would refuse.</summary>
+    /// <exception cref="HoldfastException">Code <c>declaration.invalid</c>.</exception>
+    public static void RequireSafeStorage(ClusterView backup, ClusterView present)
+    {
+        var roles = backup.Roles.Values.Select(role => role.Value).ToList();
+        var problems =
+            from role in roles
+            let before = present.Roles.GetValueOrDefault(role.Name).Value
+            where !role.Deleting && role != before
+            from problem in StorageChanges.Validate(before, role, present, roles)
+            select problem;
+        if (problems.FirstOrDefault() is { } first)
+            throw new HoldfastException(
+                ErrorKind.Invalid,
+                "declaration.invalid",
+                $"The backup cannot be restored. {first.Path}: {first.Message}",
+                "Nothing was changed."
+            );
+    }
+
     /// <exception cref="HoldfastException">Code <c>restore.not-empty</c>.</exception>
     public static void RequireEmpty(ClusterBackup backup, StoreView present)
     {

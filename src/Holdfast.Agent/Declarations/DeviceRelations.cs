@@ -1,10 +1,10 @@
 using Holdfast.Agent.Resources.Disks;
+using Holdfast.Agent.Resources.OpenCluster;
 using Holdfast.Cluster.Devices;
 using Holdfast.Cluster.Planning;
-using Holdfast.Cluster.ReplicatedDisks;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
-using Holdfast.Linux.Iscsi;
+using Holdfast.Contracts.Disks;
 
 namespace Holdfast.Agent.Declarations;
 
@@ -12,13 +12,6 @@ namespace Holdfast.Agent.Declarations;
 internal static class DeviceRelations
 {
     private const string Advice = "two owners would destroy its file system. Choose another device.";
-
-    private static readonly string[] GlobalPaths =
-    [
-        "/dev/disk/by-id/",
-        "/dev/disk/by-partuuid/",
-        DiskRecords.DevicePrefix,
-    ];
 
     /// <summary>Compares the devices as they are declared.</summary>
     public static IEnumerable<SpecProblem> Validate(RoleSpec role, IEnumerable<RoleSpec> all) =>
@@ -32,13 +25,13 @@ internal static class DeviceRelations
             where other.Name != role.Name || rival.Name != disk.Name
 
             // Two OCF agents may share an NFS export or a cluster file system.
-            where disk.Type == DiskResourceType.TypeName || rival.Type == DiskResourceType.TypeName
+            where disk.Type != OcfResourceType.TypeName || rival.Type != OcfResourceType.TypeName
             where RoleDisks.DeviceOf(rival) is { } named && IsSame(device, named, ShareNodes(role, other))
             select $"{other.Name}/{rival.Name}"
         ).FirstOrDefault()
         where user is not null
         select new SpecProblem(
-            ResourceProperties.PathOf(role, disk, disk.Type == DiskResourceType.TypeName ? "device" : "parameters"),
+            ResourceProperties.PathOf(role, disk, RoleDisks.DeviceKeyOf(disk)),
             $"{device} is also the device of {user}; {Advice}"
         );
 
@@ -87,7 +80,7 @@ internal static class DeviceRelations
         foreach (var disk in role.Resources.Where(resource => resource.Type == DiskResourceType.TypeName))
         {
             var device = disk.RequiredText("device");
-            if (UuidOf(device) is { } uuid)
+            if (DiskSource.Parse(device).Uuid is { } uuid)
                 yield return new(role.Name, disk.Name, device, new(null, "", uuid));
         }
     }
@@ -99,22 +92,7 @@ internal static class DeviceRelations
 
     // A path such as /dev/sdb may name another disk on each node.
     private static bool IsSame(string one, string other, bool onSameNode) =>
-        GlobalName(one) is { } name ? name == GlobalName(other) : onSameNode && one == other;
-
-    private static string? GlobalName(string device)
-    {
-        if (IscsiLun.Parse(device) is { } lun)
-            return $"{lun.Target}/{lun.Lun}";
-        if (UuidOf(device) is { } uuid)
-            return uuid.ToUpperInvariant();
-        return GlobalPaths.Any(prefix => device.StartsWith(prefix, StringComparison.Ordinal)) ? device : null;
-    }
-
-    private static string? UuidOf(string device)
-    {
-        const string ByUuid = "/dev/disk/by-uuid/";
-        if (BlockDevices.IsUuid(device, out var uuid))
-            return uuid;
-        return device.StartsWith(ByUuid, StringComparison.Ordinal) ? device[ByUuid.Length..] : null;
-    }
+        DiskSource.Parse(one).GlobalName is { } name
+            ? name == DiskSource.Parse(other).GlobalName
+            : onSameNode && one == other;
 }

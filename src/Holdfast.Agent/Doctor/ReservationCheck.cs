@@ -2,6 +2,7 @@ using Holdfast.Agent.Planning;
 using Holdfast.Agent.Resources.Disks;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Configuration;
+using Holdfast.Contracts.Disks;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Leash.Protocol;
 using Holdfast.Linux.Iscsi;
@@ -39,7 +40,8 @@ internal sealed class ReservationCheck(PlannerLoop planner) : ICheck
     private static async Task<string?> FindAsync(string device, CancellationToken cancellationToken)
     {
         // Only the owner is logged in.
-        if (IscsiLun.Parse(device) is { } lun) return await IscsiInitiator.WhyUnreachableAsync(lun, TimeProvider.System, cancellationToken) is { } cause ? $"cannot reach {lun.Portal} ({cause})" : null;
+        if (DiskSource.Parse(device) is DiskSource.Iscsi(var lun))
+            return await IscsiInitiator.WhyUnreachableAsync(lun, TimeProvider.System, cancellationToken) is { } cause ? $"cannot reach {lun.Portal} ({cause})" : null;
         if (await BlockDevices.FindAsync(device, cancellationToken) is not { } path) return "cannot find the device";
         try
         {

@@ -76,8 +76,8 @@ internal sealed class Declaring(NodeName self, ClusterOperations operations, ILe
         if (changed.SelectMany(role => DatabaseChanges.Validate(role.Before, role.After, view)).ToList() is { Count: > 0 } refused) throw DeclarationErrors.Of(refused);
         var diskProblems = changed.SelectMany(role => ReplicatedDiskRelations.Validate(role.After, view)).ToList();
         if (diskProblems.Count > 0) throw DeclarationErrors.Of(diskProblems);
-        if (changed.SelectMany(role => VolumeRelations.ValidateChange(role.Before, role.After, view, after.Values)).ToList() is { Count: > 0 } inUse) throw DeclarationErrors.Of(inUse);
-        if (changed.SelectMany(role => Resources.Disks.IscsiDisk.ValidateChange(role.Before, role.After)).ToList() is { Count: > 0 } stale) throw DeclarationErrors.Of(stale);
+        var storage = changed.SelectMany(role => StorageChanges.Validate(role.Before, role.After, view, after.Values));
+        if (storage.ToList() is { Count: > 0 } risks) throw DeclarationErrors.Of(risks);
         if (judge is not null && changed.SelectMany(role => JobChecks.Problems(role.After, judge)).ToList() is { Count: > 0 } unfit) throw DeclarationErrors.Of(unfit);
         foreach (var role in changed) RecordFormat.Require(role.After, operations.Format, $"{(role.After.Sync is null ? "Role" : "Sync")} {role.After.Name}"); // Also when it is only asked what would change; and before nodes of an older build are asked, to whom it would be a mistake.
         foreach (var role in changed) ResourceTypes.RequireFormat(role.After, operations.Format);

@@ -4,10 +4,10 @@ using Holdfast.Agent.Resources;
 using Holdfast.Agent.Resources.Disks;
 using Holdfast.Agent.Resources.Processes;
 using Holdfast.Cluster.Naming;
-using Holdfast.Cluster.ReplicatedDisks;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
 using Holdfast.Configuration.Secrets;
+using Holdfast.Contracts.Disks;
 using Holdfast.Contracts.Helpers.Rehearsals;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Linux.Accounts;
@@ -89,7 +89,8 @@ internal sealed class RehearsalRun(RehearsalScript script) : IDisposable
         "process" or "script" when RunAs.Of(resource, new NodeName(script.Node)).User is var user && Account.Find(user) is not { IsRoot: false } =>
             $"Its user, {user}, is root or does not exist on this node. Root processes cannot be isolated.",
         "process" or "script" => null,
-        "disk" when DiskRecords.NameIn(resource) is not null => "A replicated disk cannot be read on its secondary.",
+        "disk" when DiskSource.Of(resource) is DiskSource.Replicated =>
+            "A replicated disk cannot be read on its secondary.",
         "disk" when script.Disks.GetValueOrDefault(resource.Name.Value) is null => "The disk is in use by the owner or unreachable from this node. Use --freeze 5s, or stop the role first.",
         "disk" => null,
         var type => $"Resources of type {type} cannot be rehearsed.",

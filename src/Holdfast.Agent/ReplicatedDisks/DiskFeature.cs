@@ -14,7 +14,6 @@ internal sealed class DiskFeature(NodeContext node, RoleFeature roles, PeerFeatu
     {
         var (store, nodes) = (roles.Replicas.Services.Store, new ReplicaNodes(roles.Replicas, peers.Client));
         var disks = new DiskService(store, nodes, node.Time);
-        var provisioner = new DiskProvisioner(store, disks, nodes, node.Time);
         nodes.MapEndpoints(routes);
         routes.Map(DiskApi.List, http => disks.ListAsync(http.RequestAborted));
         routes.Map(DiskApi.Get, http => disks.DescribeAsync(Name(http), http.RequestAborted));
@@ -27,13 +26,9 @@ internal sealed class DiskFeature(NodeContext node, RoleFeature roles, PeerFeatu
         routes.Map(DiskApi.Delete, http => disks.DeleteAsync(Name(http), http.RequestAborted));
 
         // These finish even if the client goes away, so that no device is left half initialized.
-        routes.Map(DiskApi.Create, (_, body) => provisioner.CreateAsync(body, CancellationToken.None));
+        routes.Map(DiskApi.Create, (http, body) => Provisioner(http).CreateAsync(body, CancellationToken.None));
         routes.Map(DiskApi.Replace, (http, body) =>
-            new DiskProvisioner(store, For(http), nodes, node.Time).ReplaceAsync(
-                Name(http),
-                body,
-                CancellationToken.None
-            )
+            Provisioner(http).ReplaceAsync(Name(http), body, CancellationToken.None)
         );
         routes.Map(DiskApi.Grow, http => disks.GrowAsync(Name(http), CancellationToken.None));
         routes.Map(DiskApi.Promote, async (http, body) =>
@@ -44,6 +39,8 @@ internal sealed class DiskFeature(NodeContext node, RoleFeature roles, PeerFeatu
                 node.Journal.Add("disk.promotion-forced", message);
             return message;
         });
+
+        DiskProvisioner Provisioner(HttpContext http) => new(store, For(http), nodes, node.Time);
 
         DiskService For(HttpContext http) =>
             new(store, nodes, node.Time) { IsDryRun = Booleans.Parse(http.Query("dryRun")) is true };

@@ -33,6 +33,8 @@ internal sealed class DiskProvisioner(DiskStore store, DiskService disks, IRepli
 
         var view = store.View;
         RequireUnused(view, disk);
+        if (disks.IsDryRun)
+            return $"Would create disk {disk.Name} ({ByteSize.Describe(source.Bytes)}).";
         if (!await store.TryCommitAsync(view, disk.Name, disk, stop))
             throw DiskService.Refused("The cluster changed meanwhile.", "Try again.");
         var order = new ReplicaOrder(disk);
@@ -79,7 +81,7 @@ internal sealed class DiskProvisioner(DiskStore store, DiskService disks, IRepli
             copy = copy with { Address = old.Address };
         RequirePair(kept, copy);
         DiskService.RequireDispensable(store.View, disk, old);
-        var order = new ReplicaOrder(disk.With(old.Node, copy)) { Replaces = copy.Node == old.Node ? old.Id : null };
+        var order = new ReplicaOrder(disk.With(old.Node, copy)) { Replaces = copy.Node == old.Node ? old : null };
         var survey = await nodes.SurveyAsync(copy.Node, order, stop);
         if (await nodes.FindActivityAsync(kept.Node, disk, stop) is not { Disk: >= DrbdDisk.Consistent } source)
             throw DiskService.Refused($"Node {kept.Node} cannot read its copy of disk {name}.", "Bring it back first.");
@@ -95,7 +97,8 @@ internal sealed class DiskProvisioner(DiskStore store, DiskService disks, IRepli
             stop
         );
         if (disks.IsDryRun)
-            return $"Would give up {old.Device} on {old.Node}, and copy disk {name} to {copy.Device} on {copy.Node}.";
+            return $"Would give up {old.Device} on {old.Node}, "
+                + $"and overwrite {copy.Device} on {copy.Node} with the content of disk {name}.";
         await InitializeTargetAsync(order with { Disk = disk }, survey.Copy, stop);
         return $"Disk {name} is being copied from {kept.Node} to {survey.Copy.Device} on {copy.Node}.";
     }

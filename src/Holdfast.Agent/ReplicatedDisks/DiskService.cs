@@ -209,7 +209,7 @@ internal sealed class DiskService(DiskStore store, IReplicaNodes nodes, TimeProv
                 if (needsForce)
                     disk = RequireEvidence(view, disk, "promote");
                 var next = disk.WithFullResyncFrom(copy.Node, time.GetUtcNow()) with { Primary = null, Pause = null };
-                var promoted = next.On(copy.Node)! with { Mark = null, IsForced = needsForce };
+                var promoted = next.On(copy.Node)! with { Mark = null, ForcedState = needsForce ? state : null };
                 return next.With(copy.Node, promoted);
             },
             stop

@@ -94,7 +94,7 @@ public sealed record DiskRecord
         var copy = On(node)!;
         if (copy.State == state)
             return this;
-        copy = copy with { IsChecked = false, Found = null, IsForced = false };
+        copy = copy.WithoutFindings();
         if (state == ReplicaState.Current)
             copy = copy with
             {
@@ -151,14 +151,11 @@ public sealed record DiskRecord
                     .. Copies.Select(copy =>
                         copy.State == ReplicaState.Failed
                             ? copy
-                            : copy with
+                            : copy.WithoutFindings() with
                             {
                                 State = ReplicaState.Unconfirmed,
                                 Mark = null,
-                                IsChecked = false,
-                                Found = null,
                                 IsZeroed = false,
-                                IsForced = false,
                             }
                     ),
                 ],

@@ -11,9 +11,25 @@ public static class DiskRecords
     /// <summary>Followed by a disk's name: the device that a <c>disk</c> resource declares.</summary>
     public const string DevicePrefix = "/dev/drbd/holdfast/";
 
-    /// <summary>The name of the replicated disk that a resource mounts, if any.</summary>
+    /// <summary>The record format from which an <c>iscsi-target</c> can serve a replicated disk.</summary>
+    public const int ServingFormat = 5;
+
+    /// <summary>The name of the replicated disk that a resource mounts or serves, if any.</summary>
     public static string? NameIn(ResourceSpec resource) =>
-        resource.Type == "disk" ? NameIn(resource.Properties.GetValueOrDefault("device")?.Text) : null;
+        resource.Type == "disk"
+            ? NameIn(resource.Properties.GetValueOrDefault("device")?.Text)
+            : NameServedBy(resource);
+
+    /// <summary>The name of the replicated disk that is the only image of an <c>iscsi-target</c>, if any.</summary>
+    public static string? NameServedBy(ResourceSpec resource) =>
+        resource.Type == "iscsi-target" && resource.Properties.GetValueOrDefault("images") is { } images
+            ? NameIn(images.Items is [var only] ? only : images.Text)
+            : null;
+
+    /// <summary>Whether something other than its file system writes to a disk, and so replaces the journal.</summary>
+    public static bool IsRewritten(this ClusterView view, string name) =>
+        view.RoleOfDisk(name) is { } role
+        && (role.WriteBack is not null || role.Resources.Any(resource => NameServedBy(resource) == name));
 
     public static string? NameIn(string? device) =>
         device?.StartsWith(DevicePrefix, StringComparison.Ordinal) == true ? device[DevicePrefix.Length..] : null;

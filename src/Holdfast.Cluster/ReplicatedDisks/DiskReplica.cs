@@ -43,7 +43,9 @@ public sealed record DiskReplica
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsZeroed { get; init; }
 
-    /// <summary>Gets whether an administrator has allowed its promotion although DRBD refuses it.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-    public bool IsForced { get; init; }
+    /// <summary>Gets the state in which an administrator has allowed its promotion although DRBD refuses it.</summary>
+    public DrbdDisk? ForcedState { get; init; }
+
+    /// <summary>Drops what holds only for as long as <see cref="State"/> does not change.</summary>
+    internal DiskReplica WithoutFindings() => this with { IsChecked = false, Found = null, ForcedState = null };
 }

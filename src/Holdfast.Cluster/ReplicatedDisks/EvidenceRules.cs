@@ -111,7 +111,7 @@ public static class EvidenceRules
             (next, own) = (next with { Uuid = found.Uuid }, own with { Mark = reached is { } at ? new(at) : null });
         }
 
-        own = own with { IsForced = own.IsForced && drbd.Disk != DrbdDisk.UpToDate };
+        own = own with { ForcedState = drbd.Disk == DrbdDisk.UpToDate ? null : own.ForcedState };
         return next.With(own.Node, own).With(peer.Node, StampPeer(facts, drbd, peer, own.Mark, found?.Journal));
     }
 

@@ -167,7 +167,8 @@ public static class ReplicaRules
             return Check(facts, drbd);
         return (facts.Own.State, drbd.Link) switch
         {
-            (ReplicaState.Current, _) when drbd.Disk >= DrbdDisk.Consistent || facts.Own.IsForced => Lead(facts, drbd),
+            (ReplicaState.Current, _) when drbd.Disk >= DrbdDisk.Consistent || drbd.Disk == facts.Own.ForcedState =>
+                Lead(facts, drbd),
             (ReplicaState.Outdated, DrbdLink.StandAlone) => IsSourceReady()
                 ? ReplicaPlan.Do(DrbdStep.ConnectDiscarding)
                 : null,

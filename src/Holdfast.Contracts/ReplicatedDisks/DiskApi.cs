@@ -16,7 +16,10 @@ public static class DiskApi
     public static Contract<ReplicatedDisk> Get => new(Group, "/disks/{disk}", "Returns a replicated disk.");
 
     public static Contract<DiskCreateRequest, Done> Create =>
-        new(Group, "POST /disks", Effect.Configures, [], "Creates a replicated disk. It writes only to blank devices.");
+        new(Group, "POST /disks", Effect.Configures, [], "Creates a replicated disk. It writes only to blank devices.")
+        {
+            Query = [DryRun],
+        };
 
     public static Contract<DiskReplaceRequest, Done> Replace =>
         new(
@@ -24,7 +27,7 @@ public static class DiskApi
             "POST /disks/{disk}/replace",
             Effect.Deletes,
             [DestructiveActs.DiskDiscard],
-            "Replaces one copy with a blank device on the same or another node."
+            "Replaces one copy with a blank device on any member, or overwrites the copy's own device."
         )
         {
             Query = [DryRun],

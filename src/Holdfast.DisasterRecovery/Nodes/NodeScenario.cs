@@ -2,6 +2,7 @@ using Holdfast.Agent.Resources.Disks;
 using Holdfast.Blocks.Exports;
 using Holdfast.Blocks.Machines;
 using Holdfast.Contracts.DisasterRecovery;
+using Holdfast.Contracts.Disks;
 using Holdfast.Contracts.Formatting;
 using Holdfast.DisasterRecovery.Keys;
 using Holdfast.DisasterRecovery.Manifests;
@@ -323,7 +324,7 @@ internal sealed class NodeScenario : IDisasterScenario
                 .. new[]
                 {
                     volume.Disk?.Uuid,
-                    SharedDisk.UuidIn(volume.Device),
+                    DiskSource.Parse(volume.Device).Uuid,
                     volume.Disk?.Wwid?.Replace("naa.", "0x", StringComparison.Ordinal),
                 }.OfType<string>(),
             ],

@@ -1,4 +1,5 @@
 using Holdfast.Contracts.DisasterRecovery;
+using Holdfast.Contracts.Disks;
 using Holdfast.DisasterRecovery.Manifests;
 using Holdfast.Vault.Snapshots;
 
@@ -67,7 +68,10 @@ internal sealed class ClusterScenario : IDisasterScenario
         RunbookVault vault
     )
     {
-        var devices = string.Join(',', manifest.Layout.Volumes.Select(volume => $"{volume.Id}=PATH"));
+        var devices = string.Join(
+            ',',
+            manifest.Layout.Volumes.Select(volume => $"{volume.Id}={PlaceholderOf(volume)}")
+        );
         return
         [
             "This needs no appliance and no machine backups. Keep the former hosts powered off.",
@@ -88,4 +92,7 @@ internal sealed class ClusterScenario : IDisasterScenario
             $"    holdfast recover cluster {vault.OnMedia} --complete",
         ];
     }
+
+    private static string PlaceholderOf(LayoutVolume volume) =>
+        DiskSource.Parse(volume.Device) is DiskSource.Replicated ? "NODE:DEVICE+NODE:DEVICE" : "PATH";
 }

@@ -1,3 +1,4 @@
+using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
 using Holdfast.Contracts;
@@ -16,9 +17,15 @@ internal sealed class DiskSurvey(
     IClusterClient cluster,
     ClusterLayout local,
     RebuildMapping mapping,
-    RebuildOptions options
+    RebuildOptions options,
+    ClusterView configuration
 )
 {
+    private readonly NewDiskSurvey _replicated = new(cluster, local, configuration, mapping, options.Copies());
+
+    /// <summary>Gets the replicated disks that the surveyed roles need.</summary>
+    public List<NewDisk> NewDisks { get; } = [];
+
     /// <summary>
     /// Gives a role's only disk an empty file system if it has no snapshot, but some of its data is restored from
     /// backups of its own. Pure.
@@ -55,14 +62,17 @@ internal sealed class DiskSurvey(
         {
             List<string> problems = [];
             var device = mapping.Devices.GetValueOrDefault(volume.Id, volume.Device);
-            var targets = await InspectAsync(volume.Owners, device, problems, cancellationToken);
+            var created = await _replicated.GatherAsync(volume, cancellationToken);
+            if (created?.Disk is { } disk)
+                NewDisks.Add(disk);
+            var targets = created?.Targets ?? await InspectAsync(volume.Owners, device, problems, cancellationToken);
             var declared =
                 device == volume.Device
                     ? targets
                     : await InspectAsync(volume.Owners, volume.Device, [], cancellationToken);
             var chosen = new VolumeOptions(
                 Device: mapping.Devices.GetValueOrDefault(volume.Id),
-                Overwrite: options.Overwrite,
+                Overwrite: options.Overwrite || created is not null, // A new disk has an empty file system.
                 NoSafetyCopy: options.NoSafetyCopy || targets.TrueForAll(target => target.Disk.IsBlank),
                 OwnershipByName: mapping.OwnershipByName
             );
@@ -75,6 +85,7 @@ internal sealed class DiskSurvey(
                     Declared = declared.FirstOrDefault().Disk,
                     Targets = targets,
                     NodeProblems = problems,
+                    CreationProblem = created?.Problem,
                     NodeVault = mapping.Vault,
                 }
             );

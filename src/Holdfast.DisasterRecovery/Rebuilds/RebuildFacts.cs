@@ -26,6 +26,8 @@ internal sealed record RebuildFacts(
 
     public IReadOnlyList<RoleFacts> Disks { get; init; } = [];
 
+    public IReadOnlyList<NewDisk> NewDisks { get; init; } = [];
+
     public IReadOnlyList<DatabaseSource> Databases { get; init; } = [];
 
     public IReadOnlyList<RebuildItem> Items { get; init; } = [];

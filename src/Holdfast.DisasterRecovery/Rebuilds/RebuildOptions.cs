@@ -1,11 +1,14 @@
 using System.Net;
+using System.Text.RegularExpressions;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Contracts.DisasterRecovery;
+using Holdfast.Contracts.Disks;
+using Holdfast.Contracts.ReplicatedDisks;
 
 namespace Holdfast.DisasterRecovery.Rebuilds;
 
 /// <summary>Parses the options of <c>recover cluster</c>, and validates them against the manifest. Pure.</summary>
-internal sealed class RebuildOptions(IReadOnlyDictionary<string, string> options, ClusterLayout former)
+internal sealed partial class RebuildOptions(IReadOnlyDictionary<string, string> options, ClusterLayout former)
 {
     public const string Rehearse = "rehearse";
 
@@ -20,7 +23,8 @@ internal sealed class RebuildOptions(IReadOnlyDictionary<string, string> options
         new(
             "devices",
             "Devices",
-            "The new device of each disk. The default is the declared device.",
+            "The new device of each disk, or NODE:DEVICE+NODE:DEVICE for a replicated disk. "
+                + "The default is the former device.",
             "ROLE/RESOURCE=PATH,…"
         ),
         new("addresses", "Addresses", "IP addresses to replace in the roles, if the network differs.", "OLD=NEW,…"),
@@ -85,17 +89,33 @@ internal sealed class RebuildOptions(IReadOnlyDictionary<string, string> options
         return map;
     }
 
-    public Dictionary<string, string> Devices() =>
-        Pairs(
-            "devices",
-            name => Require("devices", name, former.Volumes.Select(volume => volume.Id)),
-            path =>
-                path.StartsWith('/')
-                    ? path
-                    : throw ScenarioErrors.InvalidOption("devices", $"'{path}' is not an absolute path.")
-        );
+    public Dictionary<string, string> Devices() => AllDevices().ExceptBy(Copies().Keys, one => one.Key).ToDictionary();
+
+    /// <summary>The devices for the two copies of replicated disks, by volume.</summary>
+    public Dictionary<string, DiskLocation[]> Copies() =>
+        AllDevices()
+            .Where(one => !one.Value.StartsWith('/'))
+            .ToDictionary(one => one.Key, one => ParseCopies(one.Key, one.Value));
 
     public Dictionary<string, string> Addresses() => Pairs("addresses", RequireAddress, RequireAddress);
+
+    [GeneratedRegex(@"^([^:/]+):(/.+)\+([^:/+]+):(/.+)\z")]
+    private static partial Regex TwoCopies();
+
+    private Dictionary<string, string> AllDevices() =>
+        Pairs("devices", name => Require("devices", name, former.Volumes.Select(volume => volume.Id)), path => path);
+
+    private DiskLocation[] ParseCopies(string volume, string text)
+    {
+        if (DiskSource.Parse(former.Volumes.First(one => one.Id == volume).Device) is not DiskSource.Replicated)
+            throw ScenarioErrors.InvalidOption("devices", $"'{text}' is not an absolute path.");
+        return TwoCopies().Match(text) is { Success: true, Groups: var parts }
+            ? [new(parts[1].Value, parts[2].Value), new(parts[3].Value, parts[4].Value)]
+            : throw ScenarioErrors.InvalidOption(
+                "devices",
+                $"'{text}' is neither an absolute path nor NODE:DEVICE+NODE:DEVICE."
+            );
+    }
 
     private static string RequireAddress(string text) =>
         IPAddress.TryParse(text, out var address)

@@ -37,6 +37,9 @@ internal sealed record RebuildOrder(
     /// <summary>Gets those of the <see cref="Backups"/> that run at once.</summary>
     public IReadOnlyList<string>? FirstBackups { get; init; }
 
+    /// <summary>Gets the replicated disks to create.</summary>
+    public IReadOnlyList<NewDisk>? NewDisks { get; init; }
+
     /// <summary>Gets the point of each replicated database, by its role.</summary>
     public IReadOnlyDictionary<string, ExpectedPrimary>? Points { get; init; }
 

@@ -59,6 +59,7 @@ internal static class RebuildPlanner
             Points = facts
                 .Databases.Where(database => database.Point is not null)
                 .ToDictionary(database => database.Snapshots[0].Item, database => database.Point!),
+            NewDisks = facts.NewDisks,
             FirstBackups = [.. rules.Backups.Where(IsBaseBackup).Select(job => job.Name.Value)],
         };
         return new()
@@ -172,6 +173,8 @@ internal static class RebuildPlanner
         var (id, role) = (disk.Volume.Id, disk.Volume.Role);
         if (disk.Snapshot is null)
             return $"The vault has no usable snapshot of {id}. To continue without it, add --skip {role}.";
+        if (disk.CreationProblem is { } problem)
+            return problem;
         if (disk.Targets.Count == 0)
             return $"No node has the device {disk.Options.Device ?? disk.Volume.Device} for {id}, whose disk had "
                 + $"{SizeText.Format(disk.Recorded?.Bytes)}. Name a new one with --devices {id}=PATH.";
@@ -197,10 +200,17 @@ internal static class RebuildPlanner
                 yield return $"Database {role.Name} cannot be restored {problem.Message}";
         }
 
-        var shared =
+        var targets =
             from disk in facts.Disks.SelectMany(role => role.Disks)
             from target in disk.Targets
-            group disk.Volume.Id by (target.Node, Path: target.Disk.StablePath ?? target.Disk.Path) into same
+            select (disk.Volume.Id, target.Node, Path: target.Disk.StablePath ?? target.Disk.Path);
+        var copies =
+            from disk in facts.NewDisks
+            from copy in disk.Request.Copies
+            select (Id: $"replicated disk {disk.Request.Name}", copy.Node, Path: copy.Device);
+        var shared =
+            from use in targets.Concat(copies)
+            group use.Id by (use.Node, use.Path) into same
             where same.Count() > 1
             select $"{string.Join(" and ", same)} have the same device, {same.Key.Path}. Correct --devices.";
         foreach (var blocker in shared.Distinct())

@@ -1,4 +1,5 @@
 using Holdfast.Cluster.Jobs;
+using Holdfast.Cluster.ReplicatedDisks;
 using Holdfast.Cluster.Roles;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Databases;
@@ -26,6 +27,10 @@ internal sealed class RebuildSteps(RebuildOrder order)
         if (order.Fork is { } fork)
             yield return ClosingSteps.RecordFork(order.ClusterId, fork);
         yield return new("vault", "Check that every node can read the vault", CheckVaultAsync);
+
+        // After the restore, which starts a generation in which no existing copy counts as current.
+        foreach (var disk in order.NewDisks ?? [])
+            yield return disk.StepIn(order.ClusterId);
         foreach (var step in order.Volumes.SelectMany(StepsOf).Concat(StepsOfItems(needOtherRoles: false)))
             yield return step;
         if (order.StartFirst.Count > 0)
@@ -88,10 +93,11 @@ internal sealed class RebuildSteps(RebuildOrder order)
         var role = volume.Parameters[VolumePlanner.RoleKey];
         var disk = VolumePlanner.OrderOf(volume);
         var isEmpty = disk.Snapshot == order.Manifest;
+        var isNew = order.NewDisks?.Any(one => one.Request.Name == DiskRecords.NameIn(disk.Device)) == true;
 
         // Reading a snapshot beforehand protects what is on the disk. Without --overwrite, the disk is blank.
         return from step in new VolumeSteps(volume).All
-            where step.Id != SnapshotReadStep.Id || (disk.Overwrite && !isEmpty)
+            where step.Id != SnapshotReadStep.Id || (disk.Overwrite && !isEmpty && !isNew)
             select step with
             {
                 Id = $"{role}/{step.Id}",
@@ -141,22 +147,7 @@ internal sealed class RebuildSteps(RebuildOrder order)
         }
 
         // The records of an earlier database would make its empty members refuse the restore.
-        foreach (var database in (await roles.Api.CallAsync(RoleApi.List, token)).Where(IsReplaced))
-            await roles.CallIfPresentAsync(RoleApi.Delete.At(database.Name), token);
-        var begun = context.Time.GetTimestamp();
-        while ((await roles.Api.CallAsync(RoleApi.List, token)).FirstOrDefault(IsReplaced) is { } left)
-        {
-            if (context.Time.GetElapsedTime(begun) > Retry.OutageLimit)
-                throw new HoldfastException(
-                    ErrorKind.Conflict,
-                    "recover.blocked",
-                    $"Role {left.Name} of the earlier rebuild is still being deleted.",
-                    $"See 'holdfast role explain {left.Name}'."
-                );
-            await Task.Delay(RoleWatch.Interval, context.Time, token);
-        }
-
-        bool IsReplaced(RoleSummary role) => order.Mapping.Databases.ContainsKey(role.Name);
+        await roles.DeleteAsync([.. order.Mapping.Databases.Keys], token);
     }
 
     private async Task CheckVaultAsync(DisasterRecoveryContext context, CancellationToken cancellationToken)

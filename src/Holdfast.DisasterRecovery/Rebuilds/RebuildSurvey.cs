@@ -102,7 +102,7 @@ internal sealed class RebuildSurvey(
             .. new ConfigurationMapper(mapping).Map(backup, null).ToView().Roles.Values.Select(role => role.Value),
         ];
         List<RoleFacts> disks = [];
-        var survey = new DiskSurvey(context, cluster, local, mapping, options);
+        var survey = new DiskSurvey(context, cluster, local, mapping, options, view);
         foreach (var role in roles.Where(role => !skipped.Contains(role.Name.Value)))
         {
             if (former.Volumes.Where(volume => volume.Role == role.Name.Value).ToList() is { Count: > 0 } volumes)
@@ -121,6 +121,7 @@ internal sealed class RebuildSurvey(
             Policies = ConfigurationMapper.PoliciesIn(backup),
             Skipped = skipped,
             Disks = [.. disks.Select(role => DiskSurvey.AllowEmpty(role, items, snapshot))],
+            NewDisks = survey.NewDisks,
             Items = items,
             Warnings = _warnings,
             Databases = [.. databases.Values],

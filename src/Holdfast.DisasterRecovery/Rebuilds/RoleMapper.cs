@@ -6,9 +6,9 @@ using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Roles;
 using Holdfast.Cluster.Volumes;
 using Holdfast.Configuration;
+using Holdfast.Contracts.Disks;
 using Holdfast.Contracts.Jobs;
 using Holdfast.DisasterRecovery.Storage;
-using Holdfast.Protection.Machines;
 
 namespace Holdfast.DisasterRecovery.Rebuilds;
 
@@ -75,8 +75,7 @@ internal sealed class RoleMapper(RebuildMapping mapping)
 
     // The restored file system keeps its UUID, so a declaration by UUID stays valid.
     private ResourceSpec MapDisk(RoleSpec role, ResourceSpec disk) =>
-        mapping.Devices.TryGetValue($"{role.Name}/{disk.Name}", out var device)
-        && SharedDisk.UuidIn(disk.RequiredText("device")) is null
+        mapping.Devices.TryGetValue($"{role.Name}/{disk.Name}", out var device) && DiskSource.Of(disk)?.Uuid is null
             ? new DiskDeclaration(device).ApplyTo(disk)
             : disk;
 

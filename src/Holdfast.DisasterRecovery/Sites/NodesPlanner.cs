@@ -1,5 +1,5 @@
 using Holdfast.Contracts.DisasterRecovery;
-using Holdfast.Linux.Iscsi;
+using Holdfast.Contracts.Disks;
 
 namespace Holdfast.DisasterRecovery.Sites;
 
@@ -63,7 +63,7 @@ internal static class NodesPlanner
     {
         yield return "By starting, you confirm that the lost nodes are powered off. The cluster then takes over their disks.";
         var paths = facts
-            .Cluster.Volumes.Where(volume => !IscsiLun.IsUrl(volume.Device))
+            .Cluster.Volumes.Where(volume => DiskSource.Parse(volume.Device) is not DiskSource.Iscsi)
             .Select(volume => volume.Id)
             .ToList();
         if (paths.Count > 0)

@@ -101,6 +101,27 @@ internal sealed class ClusterRoles(IClusterClient cluster, DisasterRecoveryConte
             await new RoleWatch(context, cluster).UntilStartedAsync(role, cancellationToken);
     }
 
+    /// <summary>Deletes those of these roles that exist, and returns when they are gone.</summary>
+    public async Task DeleteAsync(IReadOnlyCollection<string> names, CancellationToken cancellationToken)
+    {
+        foreach (var role in await ListAsync())
+            await CallIfPresentAsync(RoleApi.Delete.At(role), cancellationToken);
+        for (var begun = context.Time.GetTimestamp(); await ListAsync() is [var left, ..]; )
+        {
+            if (context.Time.GetElapsedTime(begun) > Retry.OutageLimit)
+                throw new HoldfastException(
+                    ErrorKind.Conflict,
+                    "recover.blocked",
+                    $"Role {left} is still being deleted.",
+                    $"See 'holdfast role explain {left}'."
+                );
+            await Task.Delay(RoleWatch.Interval, context.Time, cancellationToken);
+        }
+
+        async Task<List<string>> ListAsync() =>
+            [.. (await cluster.CallAsync(RoleApi.List, cancellationToken)).Select(role => role.Name).Intersect(names)];
+    }
+
     /// <summary>Calls an operation on a role or job that somebody may have deleted.</summary>
     public async Task CallIfPresentAsync(Contract<Done> call, CancellationToken cancellationToken)
     {

@@ -1,9 +1,8 @@
 using Holdfast.Contracts;
 using Holdfast.Contracts.Client;
 using Holdfast.Contracts.DisasterRecovery;
+using Holdfast.Contracts.Disks;
 using Holdfast.DisasterRecovery.Manifests;
-using Holdfast.Linux.Iscsi;
-using Holdfast.Protection.Machines;
 
 namespace Holdfast.DisasterRecovery.Storage;
 
@@ -39,10 +38,11 @@ internal static class DeclaredDisks
     public static bool IsDiskOf(LayoutVolume volume, string device, DiskFacts? disk) =>
         volume.Device == device
         || volume.Device == disk?.StablePath
-        || (IscsiLun.Parse(device) is { } lun && lun == IscsiLun.Parse(volume.Device))
+        || (DiskSource.Parse(device) is DiskSource.Iscsi lun && lun == DiskSource.Parse(volume.Device))
         || (disk?.Wwid is { } wwid && wwid == volume.Disk?.Wwid)
         || (
-            disk?.Uuid is { } uuid && uuid.Equals(SharedDisk.UuidIn(volume.Device), StringComparison.OrdinalIgnoreCase)
+            disk?.Uuid is { } uuid
+            && uuid.Equals(DiskSource.Parse(volume.Device).Uuid, StringComparison.OrdinalIgnoreCase)
         );
 
     /// <summary>The blockers for a target with data, one for each of these volumes whose disk it might be.</summary>

@@ -1,6 +1,6 @@
-using Holdfast.Cluster.ReplicatedDisks;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
+using Holdfast.Contracts.Disks;
 
 namespace Holdfast.DisasterRecovery.Storage;
 
@@ -26,7 +26,7 @@ internal sealed record DiskDeclaration(
             ("chap-secret-file", ChapSecretFile),
             ("replaces", Replaces),
         ];
-        var properties = DiskRecords.NameIn(Device) is null ? disk.Properties : disk.Properties.Remove("fence");
+        var properties = DiskSource.Parse(Device).NeedsFencing ? disk.Properties : disk.Properties.Remove("fence");
         foreach (var (key, value) in keys)
             properties = value is null ? properties.Remove(key) : properties.SetItem(key, PropertyValue.Of(value));
         return disk with { Properties = properties };

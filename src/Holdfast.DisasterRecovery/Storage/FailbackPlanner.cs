@@ -1,10 +1,10 @@
 using Holdfast.Contracts.DisasterRecovery;
-using Holdfast.Linux.Iscsi;
+using Holdfast.Contracts.Disks;
 
 namespace Holdfast.DisasterRecovery.Storage;
 
 /// <summary>Where one volume goes in a failback.</summary>
-/// <param name="Target">The repaired disk as the appliance reaches it: an iSCSI URL or a path.</param>
+/// <param name="Target">The repaired disk: an iSCSI URL, a replicated disk or a path on the appliance.</param>
 /// <param name="Declared">What the cluster's declaration becomes.</param>
 internal sealed record VolumeFailback(StandIn StandIn, string Target, DiskDeclaration Declared)
 {
@@ -18,6 +18,9 @@ internal sealed record VolumeFailback(StandIn StandIn, string Target, DiskDeclar
     public string? Wwid { get; init; }
 
     public bool Overwrite { get; init; }
+
+    /// <summary>Gets how the appliance reaches a replicated disk; null for any other target.</summary>
+    public DiskExport? Export { get; init; }
 }
 
 /// <summary>What was found out about a volume and its repaired disk.</summary>
@@ -51,16 +54,20 @@ internal static class FailbackPlanner
 
     /// <summary>The disk to copy to if the user names none: the one that was lost.</summary>
     public static string DefaultTarget(StandIn standIn) =>
-        standIn.Original.Replaces is not null || IscsiLun.IsUrl(standIn.Replaces)
+        standIn.Original.Replaces is not null || IsSameEverywhere(standIn.Replaces)
             ? standIn.Replaces
             : standIn.Volume.Disk?.StablePath ?? standIn.Replaces;
 
     /// <summary>The name under which the nodes find a disk. Never a UUID, which a stale copy has too.</summary>
     public static string DeviceFor(StandIn standIn, string target, DiskFacts? disk) =>
-        IscsiLun.IsUrl(target) ? target
+        IsSameEverywhere(target) ? target
         : standIn.Original.Device is ['/', ..] && disk?.Wwid is { } wwid && wwid == standIn.Volume.Disk?.Wwid
             ? standIn.Original.Device
         : disk?.StablePath ?? target;
+
+    /// <summary>Whether the appliance and the nodes use one name for a disk, so that nothing must be compared.</summary>
+    public static bool IsSameEverywhere(string device) =>
+        DiskSource.Parse(device) is DiskSource.Iscsi or DiskSource.Replicated;
 
     /// <summary>Even the volume's old content needs consent: it has the changes that the snapshot lacked.</summary>
     public static TargetDiskCheck CheckOf(VolumeFailback failback) =>
@@ -86,7 +93,7 @@ internal static class FailbackPlanner
         );
         blockers.AddRange(
             from volume in volumes
-            where volume is { Disk: not null, MovedTo: null }
+            where volume is { Disk: not null, MovedTo: null, Failback.Export: null }
             let others = cluster.Volumes.Where(other =>
                 volumes.All(served => served.Failback.StandIn.Volume.Id != other.Id)
                 && !DeclaredDisks.IsDiskOf(other, volume.Failback.Declared.Device, volume.Disk)
@@ -195,6 +202,12 @@ internal static class FailbackPlanner
 
         if (!IsVerified(volume) && volume.IsDeviceNamed)
             yield return $"It was not verified that {declared.Device} on the nodes is the disk {target}.";
+        if (volume.Failback.Export is { } export)
+        {
+            yield return $"Role {export.Role} on node {export.Node} serves {target} during the copy, at {export.Url}. "
+                + "The appliance must reach that port.";
+        }
+
         if (standIn.BackupSchedule is not null)
             yield return $"No image backups of {standIn.Volume.Id} are made during the copy.";
         if (standIn.PausedJobs.Count > 0 && declared.Device != standIn.Original.Device)
@@ -205,7 +218,7 @@ internal static class FailbackPlanner
     }
 
     private static bool IsVerified(RepairedVolume volume) =>
-        (IscsiLun.IsUrl(volume.Failback.Target) && volume.Failback.Declared.Device == volume.Failback.Target)
+        (IsSameEverywhere(volume.Failback.Target) && volume.Failback.Declared.Device == volume.Failback.Target)
         || (
             volume is { Disk.Wwid: not null, OnNodes.Count: > 0 }
             && volume.OnNodes.All(seen => seen.Disk.Wwid is not null)

@@ -1,8 +1,7 @@
 using Holdfast.Blocks.Overlays;
-using Holdfast.Cluster.Roles;
-using Holdfast.Contracts;
+using Holdfast.Cluster.ReplicatedDisks;
 using Holdfast.Contracts.DisasterRecovery;
-using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Disks;
 using Holdfast.DisasterRecovery.Appliances;
 using Holdfast.DisasterRecovery.Manifests;
 using Holdfast.DisasterRecovery.Sites;
@@ -33,8 +32,8 @@ internal sealed class FailbackScenario : IDisasterScenario
                 new(
                     "to",
                     "Repaired disks",
-                    $"The disk for each volume, separated by commas: {IscsiLun.Form} or a device of this machine. "
-                        + "Default: the lost disk.",
+                    $"The disk for each volume, separated by commas: {IscsiLun.Form}, a device of this machine, "
+                        + $"or {DiskRecords.DevicePrefix}NAME for a replicated disk. Default: the lost disk.",
                     "[VOLUME=]DISK"
                 ),
                 new(
@@ -96,8 +95,8 @@ internal sealed class FailbackScenario : IDisasterScenario
         {
             var (standIn, owners) = served[id];
             var failback = Read(standIn, targets.GetValueOrDefault(id), devices.GetValueOrDefault(id), options);
-            var volume = await InspectAsync(context, cluster, failback, devices.ContainsKey(id), cancellationToken);
-            volumes.Add(await InspectOnNodesAsync(cluster, volume, owners, cancellationToken));
+            var survey = new FailbackSurvey(context, cluster, layout, owners);
+            volumes.Add(await survey.InspectAsync(failback, devices.ContainsKey(id), cancellationToken));
         }
 
         var erased = volumes.Where(one => one is { Disk: not null, MovedTo: null });
@@ -195,89 +194,14 @@ internal sealed class FailbackScenario : IDisasterScenario
         target ??= FailbackPlanner.DefaultTarget(standIn);
         var original = standIn.Original;
         var declared = new DiskDeclaration(device ?? target, user ?? original.ChapUser, original.ChapSecretFile);
-        var isLun = IscsiLun.IsUrl(target);
-        if (isLun && device is not null)
-            throw ScenarioErrors.InvalidOption("device", "applies only to a disk that is not an iSCSI URL.");
+        var isLun = DiskSource.Parse(target) is DiskSource.Iscsi;
+        if (FailbackPlanner.IsSameEverywhere(target) && device is not null)
+            throw ScenarioErrors.InvalidOption("device", "does not apply to an iSCSI URL or a replicated disk.");
         return new(standIn, target, isLun ? declared : new(declared.Device))
         {
             SecretFile = file is null ? original.ChapSecretFile : Path.GetFullPath(file),
             SealsSecret = isLun && user is not null,
             Overwrite = options.ContainsKey("overwrite"),
         };
-    }
-
-    private static async Task<RepairedVolume> InspectAsync(
-        DisasterRecoveryContext context,
-        ClusterRoles cluster,
-        VolumeFailback failback,
-        bool isDeviceNamed,
-        CancellationToken cancellationToken
-    )
-    {
-        var standIn = failback.StandIn;
-        var role = (await cluster.ReadDiskAsync(standIn.Volume, cancellationToken)).Summary;
-        try
-        {
-            var served = (
-                await new StandInTarget(context, standIn).Mirror.ReadAsync(cancellationToken)
-            ).RequireRunning();
-            var disk = await new RepairedDisk(failback, context.Time).PeekAsync(cancellationToken);
-            var device = isDeviceNamed
-                ? failback.Declared.Device
-                : FailbackPlanner.DeviceFor(standIn, failback.Target, disk);
-            return new(failback with { Declared = failback.Declared with { Device = device } }, disk)
-            {
-                IsDeviceNamed = isDeviceNamed,
-                IsWantedOnline = role.Desired == DesiredState.Online,
-                MovedTo = served.Disks is [{ HasOverlay: false } moved] ? moved.Path : null,
-                Blockers = role.Maintenance is null ? [] : [$"Role {role.Name} is in maintenance mode. End it first."],
-            };
-        }
-        catch (HoldfastException error)
-        {
-            var remedy = error.Code switch
-            {
-                "recover.appliance-file" => "Put the target's CHAP secret into a file, and use --chap-secret-file.",
-                "disk.not-found" => "Attach the repaired disk to this machine, and name it in --to.",
-                _ => error.Hint,
-            };
-            return new(failback, null) { Blockers = [$"{standIn.Volume.Id}: {error.Message} {remedy}".TrimEnd()] };
-        }
-    }
-
-    private static async Task<RepairedVolume> InspectOnNodesAsync(
-        ClusterRoles cluster,
-        RepairedVolume volume,
-        IReadOnlyList<string> owners,
-        CancellationToken cancellationToken
-    )
-    {
-        var device = volume.Failback.Declared.Device;
-        if (volume.Disk is null || IscsiLun.IsUrl(device))
-            return volume;
-        var nodes = (await cluster.Api.CallAsync(ClusterApi.Get, cancellationToken)).Nodes;
-        foreach (var node in owners)
-        {
-            if (!nodes.Any(known => known.Name == node && known.State == "up"))
-            {
-                var warning = $"Node {node} is down. Check that {device} is the repaired disk there before it returns.";
-                volume = volume with { Warnings = [.. volume.Warnings, warning] };
-                continue;
-            }
-
-            try
-            {
-                var inspect = DisasterRecoveryApi.InspectDisk.At(node);
-                var seen = await cluster.Api.CallAsync(inspect, new(device), cancellationToken);
-                volume = volume with { OnNodes = [.. volume.OnNodes, (node, seen)] };
-            }
-            catch (HoldfastException error)
-            {
-                var blocker = $"Node {node}: {error.Message} Attach the disk there, or correct --device.";
-                volume = volume with { Blockers = [.. volume.Blockers, blocker] };
-            }
-        }
-
-        return volume;
     }
 }

@@ -1,7 +1,7 @@
 using Holdfast.Contracts;
 using Holdfast.Contracts.DisasterRecovery;
+using Holdfast.Contracts.Disks;
 using Holdfast.Contracts.Nodes;
-using Holdfast.Linux.Iscsi;
 
 namespace Holdfast.DisasterRecovery.Storage;
 
@@ -22,9 +22,7 @@ internal sealed class FailbackSteps(RecoveryPlan plan, IFailbackDisks? targets =
         {
             var id = one.StandIn.Volume.Id;
             yield return new($"check:{id}", $"Check {one.Target} again", (c, stop) => CheckAsync(c, one, stop));
-            foreach (
-                var save in SafetyCopyStep.For(plan, id, (context, stop) => _targets.AttachAsync(context, one, stop))
-            )
+            foreach (var save in SafetyCopyStep.For(plan, id, (context, stop) => AttachAsync(context, one, stop)))
                 yield return save;
             yield return new($"copy:{id}", $"Copy {id} to it while the role runs", (context, stop) =>
                 CopyAsync(context, one, stop)
@@ -47,6 +45,12 @@ internal sealed class FailbackSteps(RecoveryPlan plan, IFailbackDisks? targets =
 
     public async Task<string> CancelAsync(DisasterRecoveryContext context, CancellationToken cancellationToken)
     {
+        // The role that served a replicated disk may be gone, and then the appliance cannot serve the volume again.
+        if (
+            _volumes.Exists(one => one.Export is not null)
+            && _volumes.TrueForAll(one => StandInTarget.HasMoved(one.StandIn))
+        )
+            await SwitchAsync(context, cancellationToken);
         var cluster = await ClusterRoles.ConnectAsync(context, plan.ClusterId, cancellationToken);
         if (await IsSwitchedAsync(cluster, cancellationToken))
         {
@@ -69,11 +73,31 @@ internal sealed class FailbackSteps(RecoveryPlan plan, IFailbackDisks? targets =
 
             if ((await target.Mirror.ReadAsync(cancellationToken)).HasMirror())
                 await target.Mirror.EndAsync(cancel: true, cancellationToken);
-            await _targets.DetachAsync(context, one, cancellationToken);
+            await DetachAsync(context, one, cancellationToken);
             states.Add($"The appliance still serves {id}, and {one.Target} is not a usable copy.");
         }
 
         return $"{string.Join(' ', states)} If a role was stopped, start it with 'holdfast role start'.";
+    }
+
+    private async Task<string> AttachAsync(DisasterRecoveryContext context, VolumeFailback one, CancellationToken stop)
+    {
+        if (one.Export is { } export)
+        {
+            var cluster = await ClusterRoles.ConnectAsync(context, plan.ClusterId, stop);
+            var secret = await cluster.SealAsync(one.StandIn, StandInFiles.ReadSecret(one.StandIn.SecretFile), stop);
+            await cluster.ApplyAsync(export.Declare(secret), dryRun: false, stop);
+            await cluster.StartAsync([export.Role], stop);
+        }
+
+        return await _targets.AttachAsync(context, one, stop);
+    }
+
+    private async Task DetachAsync(DisasterRecoveryContext context, VolumeFailback one, CancellationToken stop)
+    {
+        await _targets.DetachAsync(context, one, stop);
+        if (one.Export is { } export)
+            await (await ClusterRoles.ConnectAsync(context, plan.ClusterId, stop)).DeleteAsync([export.Role], stop);
     }
 
     private async Task CheckAsync(
@@ -82,7 +106,7 @@ internal sealed class FailbackSteps(RecoveryPlan plan, IFailbackDisks? targets =
         CancellationToken cancellationToken
     )
     {
-        var device = await _targets.AttachAsync(context, one, cancellationToken);
+        var device = await AttachAsync(context, one, cancellationToken);
         if (!StandInTarget.HasMoved(one.StandIn))
             await _targets.RequireAsync(device, FailbackPlanner.CheckOf(one), cancellationToken);
     }
@@ -97,7 +121,7 @@ internal sealed class FailbackSteps(RecoveryPlan plan, IFailbackDisks? targets =
         if (StandInTarget.HasMoved(one.StandIn))
             return;
         var target = new StandInTarget(context, one.StandIn);
-        var device = await _targets.AttachAsync(context, one, cancellationToken);
+        var device = await AttachAsync(context, one, cancellationToken);
         await target.PauseBackupsAsync(cancellationToken);
         await target.Mirror.CopyAsync(device, () => ClearReservation(device, one), cancellationToken);
     }
@@ -177,6 +201,8 @@ internal sealed class FailbackSteps(RecoveryPlan plan, IFailbackDisks? targets =
         // The appliance must not remain a second way to the repaired disks.
         var appliance = new ClusterRoles(context.LocalAgent!, context);
         await appliance.StopAsync(_volumes.Select(one => one.StandIn.Name), cancellationToken);
+        foreach (var one in _volumes.Where(one => one.Export is not null))
+            await DetachAsync(context, one, cancellationToken);
 
         // Not earlier: until a mirror is finished, it can fail and leave its target outdated.
         await GuardOriginalsAsync(cluster, isGuarded: false, cancellationToken);
@@ -191,7 +217,7 @@ internal sealed class FailbackSteps(RecoveryPlan plan, IFailbackDisks? targets =
     )
     {
         // Nodes refuse a path while its file system is mounted.
-        var luns = disks.Where(one => IscsiLun.IsUrl(one.Disk.Device)).ToList();
+        var luns = disks.Where(one => DiskSource.Parse(one.Disk.Device) is DiskSource.Iscsi).ToList();
         if (luns.Count == 0)
             return;
         await GuardOriginalsAsync(cluster, isGuarded: false, cancellationToken);
@@ -219,7 +245,7 @@ internal sealed class FailbackSteps(RecoveryPlan plan, IFailbackDisks? targets =
             await cluster.Api.CallAsync(NodeVaultApi.DeletePassword, new(secret), cancellationToken);
             foreach (var job in one.Declared.Device == standIn.Original.Device ? standIn.PausedJobs : [])
                 await cluster.CallIfPresentAsync(JobApi.Resume.At(job), cancellationToken);
-            await _targets.DetachAsync(context, one, cancellationToken);
+            await DetachAsync(context, one, cancellationToken);
             await new StandInTarget(context, standIn).DiscardAsync(cancellationToken);
         }
     }

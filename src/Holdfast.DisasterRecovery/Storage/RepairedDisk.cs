@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Holdfast.Agent.Resources.Disks;
 using Holdfast.Blocks.Overlays;
 using Holdfast.Contracts.DisasterRecovery;
@@ -19,6 +20,10 @@ internal sealed record FailbackTarget(string Name, string Item, string Location,
 
     /// <summary>Gets the identity of the disk that was confirmed, if it has one.</summary>
     public string? Wwid { get; init; }
+
+    /// <summary>Gets whether the failback itself serves it, so that it had no identity when the plan was made.</summary>
+    [JsonIgnore]
+    public bool IsOwnTarget { get; init; }
 }
 
 /// <summary>The appliance's access to the disk that a failback copies to.</summary>
@@ -31,18 +36,22 @@ internal sealed class RepairedDisk(FailbackTarget target, TimeProvider time)
             new FailbackTarget(
                 volume.StandIn.Name,
                 volume.StandIn.Volume.Id,
-                volume.Target,
+                volume.Export?.Url ?? volume.Target,
                 volume.StandIn.StateDirectory
             )
             {
-                ChapUser = volume.Declared.ChapUser,
-                SecretFile = volume.SecretFile,
+                ChapUser = volume.Export is null ? volume.Declared.ChapUser : StandIn.ChapUser,
+                SecretFile = volume.Export is null ? volume.SecretFile : volume.StandIn.SecretFile,
                 Wwid = volume.Wwid,
+                IsOwnTarget = volume.Export is not null,
             },
             time
         ) { }
 
     private IscsiInitiator Initiator => new($"failback {target.Name}", RunAsync, time);
+
+    /// <summary>Gets the device of a session that exists already.</summary>
+    public string? Session => _lun is null ? null : Initiator.Find(_lun);
 
     /// <summary>Inspects it, and leaves no session that was not there.</summary>
     public async Task<DiskFacts> PeekAsync(CancellationToken cancellationToken)
@@ -63,7 +72,7 @@ internal sealed class RepairedDisk(FailbackTarget target, TimeProvider time)
     public async Task<DiskFacts> AttachAsync(CancellationToken cancellationToken)
     {
         var disk = await InspectAsync(cancellationToken);
-        return disk.Wwid == target.Wwid
+        return target.IsOwnTarget || disk.Wwid == target.Wwid
             ? disk
             : throw new HoldfastException(
                 ErrorKind.Conflict,

@@ -1,8 +1,8 @@
 using Holdfast.Cluster.Roles;
 using Holdfast.Contracts.DisasterRecovery;
+using Holdfast.Contracts.Disks;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
-using Holdfast.Protection.Machines;
 using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.DisasterRecovery.Volumes;
@@ -26,6 +26,9 @@ internal sealed record VolumeFacts(ClusterLayout Cluster, LayoutVolume Volume, R
 
     /// <summary>Gets whether a rebuild only creates its file system. The snapshot is then the manifest.</summary>
     public bool IsCreatedEmpty { get; init; }
+
+    /// <summary>Gets why a rebuild cannot create the replicated disk.</summary>
+    public string? CreationProblem { get; init; }
 
     /// <summary>Gets the declared device, if a node found it.</summary>
     public DiskFacts? Declared { get; init; }
@@ -60,21 +63,18 @@ internal sealed record VolumeFacts(ClusterLayout Cluster, LayoutVolume Volume, R
     /// <summary>Gets whether the snapshot is an image of another file system than the declaration names.</summary>
     public bool HasOtherUuid =>
         Content?.ImageUuid is { } uuid
-        && DeclaredUuid is { } declared
+        && Source.Uuid is { } declared
         && !uuid.Equals(declared, StringComparison.OrdinalIgnoreCase);
 
     /// <summary>Gets the mount points of the role's disks, by volume ID.</summary>
     public IReadOnlyDictionary<string, string> RoleDisks =>
         Cluster.Volumes.Where(other => other.Role == Volume.Role).ToDictionary(other => other.Id, other => other.Path);
 
-    /// <summary>Gets the UUID that the declaration names.</summary>
-    public string? DeclaredUuid => SharedDisk.UuidIn(Volume.Device);
-
-    public string? DeclaredLabel => After("/dev/disk/by-label/");
+    public DiskSource Source => DiskSource.Parse(Volume.Device);
 
     /// <summary>Gets the volume's UUID. What the disk says counts last, unless the role has it mounted.</summary>
     public string? Uuid =>
-        DeclaredUuid
+        Source.Uuid
         ?? Unfinished?.Uuid
         ?? (IsMounted ? Declared?.Uuid : null)
         ?? Recorded?.Uuid
@@ -85,9 +85,6 @@ internal sealed record VolumeFacts(ClusterLayout Cluster, LayoutVolume Volume, R
 
     private bool IsMounted =>
         Role.Resources.Any(resource => resource.Name == Volume.Resource && resource.State == "online");
-
-    private string? After(string prefix) =>
-        Volume.Device.StartsWith(prefix, StringComparison.Ordinal) ? Volume.Device[prefix.Length..] : null;
 }
 
 /// <summary>The user's choices; each is null or false if it was not given.</summary>

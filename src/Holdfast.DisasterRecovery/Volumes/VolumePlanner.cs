@@ -1,7 +1,7 @@
 using System.Text.Json;
-using Holdfast.Cluster.ReplicatedDisks;
 using Holdfast.Cluster.Roles;
 using Holdfast.Contracts.DisasterRecovery;
+using Holdfast.Contracts.Disks;
 using Holdfast.Contracts.Formatting;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Protection.Patterns;
@@ -25,7 +25,7 @@ internal static class VolumePlanner
         facts.Options.Device
         ?? facts.Unfinished?.Device
         ?? (
-            IsNamedByContent(facts)
+            facts.Source.IsNamedByContent
                 ? facts.Declared?.StablePath ?? facts.Declared?.Path ?? facts.Recorded?.StablePath
                 : null
         )
@@ -78,13 +78,11 @@ internal static class VolumePlanner
         };
     }
 
-    private static bool IsNamedByContent(VolumeFacts facts) => (facts.DeclaredUuid ?? facts.DeclaredLabel) is not null;
-
     private static WriteBackOrder CreateOrder(VolumeFacts facts, Snapshot snapshot, SnapshotContent content)
     {
         var (disk, vault) = (facts.Targets[0].Disk, facts.NodeVault!);
         var device = facts.Unfinished?.Device == DeviceOf(facts) ? DeviceOf(facts) : disk.StablePath ?? DeviceOf(facts);
-        var label = facts.DeclaredLabel ?? facts.Unfinished?.Label ?? Own(facts)?.Label ?? facts.Recorded?.Label;
+        var label = facts.Source.Label ?? facts.Unfinished?.Label ?? Own(facts)?.Label ?? facts.Recorded?.Label;
         return new(
             facts.Volume.Resource,
             vault.Location,
@@ -198,8 +196,9 @@ internal static class VolumePlanner
         {
             yield return $"No possible owner that is up has the device {device}."
                 + (
-                    IsNamedByContent(facts) ? " If its file system is unrecognizable, name the disk with --device."
-                    : DiskRecords.NameIn(device) is { } name
+                    facts.Source.IsNamedByContent
+                        ? " If its file system is unrecognizable, name the disk with --device."
+                    : DiskSource.Parse(device) is DiskSource.Replicated(var name)
                         ? $" If it is lost, run 'holdfast disk create {name}', and add --overwrite."
                     : ""
                 );
@@ -209,7 +208,7 @@ internal static class VolumePlanner
         var isDeclared =
             facts.Declared is { } declared
             && (declared.Path == disk.Path || (disk.StablePath is not null && declared.StablePath == disk.StablePath));
-        if (!isDeclared && (facts.Declared is not null || !IsNamedByContent(facts)))
+        if (!isDeclared && (facts.Declared is not null || !facts.Source.IsNamedByContent))
             yield return $"The role would mount {facts.Volume.Device}, which is not {device}. Change the role's device first.";
         if (facts.Targets.Any(other => other.Disk.Bytes != disk.Bytes || other.Disk.Wwid != disk.Wwid))
             yield return $"{device} is not the same disk on all nodes. Name it by its link in /dev/disk/by-id.";

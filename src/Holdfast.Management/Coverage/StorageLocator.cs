@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
+using Holdfast.Contracts.Disks;
 using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Management.Coverage;
@@ -77,9 +78,9 @@ internal sealed class StorageLocator(ClusterTopology topology)
             [
                 .. from resource in topology.Roles.GetValueOrDefault(role)?.Resources ?? []
                 where disks.Any(disk => disk.Id == $"{role}/{resource.Name}")
-                let target = Uri.TryCreate(resource.Text("device"), UriKind.Absolute, out var uri) ? uri : null
-                where target?.Scheme == "iscsi"
-                select target!.IdnHost,
+                let target = DiskSource.Of(resource) as DiskSource.Iscsi
+                where target is not null
+                select target.Lun.Host.ToLowerInvariant(),
             ],
         };
 

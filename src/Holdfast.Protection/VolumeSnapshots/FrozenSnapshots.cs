@@ -69,7 +69,7 @@ internal sealed class FrozenSnapshots(IDiskFreezer freezer, Action<string> tell,
         }
     }
 
-    private static bool CanBeFrozen(SnapshotOrigin origin) => origin.IsBtrfs || NestsFreezes;
+    private static bool CanBeFrozen(SnapshotOrigin origin) => !origin.IsFrozenByLvm || NestsFreezes;
 
     private async Task<Dictionary<SnapshotOrigin, VolumeSnapshot>> TakeUnderFreezeAsync(
         IReadOnlyList<SnapshotOrigin> origins,

@@ -29,11 +29,14 @@ public static class LvmSnapshots
         LogicalVolume.Parse(await Tool.RunAsync("lvs", ["--reportformat", "json", "-o", "vg_name,lv_name,segtype", device], cancellationToken))
             ?? throw new HoldfastException(ErrorKind.Conflict, "snapshot.unavailable", $"'{device}' is not a logical volume.");
 
-    internal static async Task<VolumeSnapshot> TakeAsync(LogicalVolume volume, SnapshotName name, TimeSpan deadline, TimeProvider time, CancellationToken cancellationToken)
+    internal static async Task<VolumeSnapshot> TakeAsync(
+        LogicalVolume volume, SnapshotName name, TimeSpan deadline, TimeProvider time,
+        CancellationToken cancellationToken, bool isWritable = false)
     {
         var lvmName = NameOf(name);
         string[] room = volume.IsThin ? ["--setactivationskip", "n"] : ["--extents", "20%ORIGIN"];
-        await Tool.RunAsync("lvcreate", ["--snapshot", "--permission", "r", "--name", lvmName, .. room, $"{volume.Group}/{volume.Name}"], cancellationToken);
+        string[] options = ["--snapshot", "--permission", isWritable ? "rw" : "r", "--name", lvmName, .. room];
+        await Tool.RunAsync("lvcreate", [.. options, $"{volume.Group}/{volume.Name}"], cancellationToken);
         return new(SnapshotKind.Lvm, $"/dev/{volume.Group}/{lvmName}", deadline, () => Tool.RunAsync("lvremove", ["--force", $"{volume.Group}/{lvmName}"], CancellationToken.None), time);
     }
 

@@ -12,6 +12,9 @@ internal sealed record LvmTree(string Device, string FileSystem, string Within)
     private const int CloseChecks = 40;
     private static readonly TimeSpan CloseInterval = TimeSpan.FromMilliseconds(250);
 
+    /// <summary>Gets the replicated disk between the file system and the logical volume, if there is one.</summary>
+    public string? Replicated { get; private init; }
+
     /// <summary>Returns null unless the path is on ext2, ext3, ext4 or XFS on a logical volume.</summary>
     public static async Task<LvmTree?> FindAsync(string path, CancellationToken cancellationToken)
     {
@@ -19,11 +22,14 @@ internal sealed record LvmTree(string Device, string FileSystem, string Within)
             return null;
         string[] query = ["--json", "--list", "--output", "TARGET,SOURCE,FSTYPE,FSROOT", "--target", real];
         var mounts = Inventory.MountedFileSystem.Parse(await Tool.RunAsync("findmnt", query, cancellationToken));
-        return
-            mounts is [.., { FileSystem: "ext2" or "ext3" or "ext4" or "xfs" } mount]
-            && Path.Exists(mount.Source)
-            && LvmSnapshots.IsLogicalVolume(mount.Source)
-            ? new(mount.Source, mount.FileSystem, Path.Join(mount.Root, Path.GetRelativePath(mount.Target, real)))
+        if (mounts is not [.., { FileSystem: "ext2" or "ext3" or "ext4" or "xfs" } mount] || !Path.Exists(mount.Source))
+            return null;
+        var device = DrbdBacking.Find(mount.Source) ?? mount.Source;
+        return Path.Exists(device) && LvmSnapshots.IsLogicalVolume(device)
+            ? new(device, mount.FileSystem, Path.Join(mount.Root, Path.GetRelativePath(mount.Target, real)))
+            {
+                Replicated = device == mount.Source ? null : mount.Source,
+            }
             : null;
     }
 
@@ -43,11 +49,25 @@ internal sealed record LvmTree(string Device, string FileSystem, string Within)
 
         // A killed lvcreate can leave the volume suspended, or a snapshot that nothing removes.
         token.ThrowIfCancellationRequested();
-        var device = await LvmSnapshots.TakeAsync(volume, own, Timeout.InfiniteTimeSpan, time, CancellationToken.None);
+        var replaysLog = Replicated is not null; // LVM freezes only a file system that is directly on the volume.
+        var device = await LvmSnapshots.TakeAsync(
+            volume,
+            own,
+            Timeout.InfiniteTimeSpan,
+            time,
+            CancellationToken.None,
+            isWritable: replaysLog
+        );
         try
         {
-            // LVM froze the file system, so there is no log to replay. XFS refuses the origin's UUID.
-            string[] options = FileSystem == "xfs" ? ["nouuid", "norecovery"] : [];
+            if (Replicated is not null && DrbdBacking.Find(Replicated) != Device)
+                throw new Win32Exception($"{Replicated} no longer writes to that volume");
+
+            // XFS refuses the origin's UUID.
+            string[] options =
+                FileSystem != "xfs" ? []
+                : replaysLog ? ["nouuid"]
+                : ["nouuid", "norecovery"];
             var mount = DetachedMount.Create(FileSystem, [$"source={device.Path}", .. options], readOnly: true);
             return new(
                 SnapshotKind.Lvm,

@@ -14,6 +14,9 @@ internal sealed class SnapshotOrigin(string path, LvmTree? logical, SnapshotName
 
     public bool IsBtrfs => logical is null;
 
+    /// <summary>Gets whether <c>lvcreate</c> freezes its file system.</summary>
+    public bool IsFrozenByLvm => logical is { Replicated: null };
+
     /// <summary>Removes the snapshots of the job's earlier runs, and does the lookups that must not delay a thaw.</summary>
     public async Task PrepareAsync(CancellationToken cancellationToken)
     {
@@ -30,6 +33,9 @@ internal sealed class SnapshotOrigin(string path, LvmTree? logical, SnapshotName
     /// <exception cref="HoldfastException"><c>tool.missing</c> or <c>tool.failed</c>.</exception>
     public Task<VolumeSnapshot> TakeAsync(CancellationToken cancellationToken)
     {
+        // Without a freeze, the snapshot would lack what is only in the page cache.
+        if (logical is { Replicated: not null })
+            Flush();
         if (logical is not null)
             return logical.TakeAsync(_volume!, name, time, cancellationToken);
 

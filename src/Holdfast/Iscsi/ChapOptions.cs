@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Text;
 using Holdfast.Blocks.Iscsi;
 using Holdfast.Cli.CommandLine;
 
@@ -29,15 +30,18 @@ internal sealed class ChapOptions(string prefix, string purpose)
             throw new UsageException("chap-invalid", $"{_user.Name} and {_file.Name} must be given together.");
         if (user.Length is 0 or > MaxBytes)
             throw new UsageException("chap-invalid", $"{_user.Name} must have 1 to {MaxBytes} characters.");
-        return new(user, ReadSecret(file));
+        return new(user, ReadSecret(file, run.Surroundings.Logins.GetValueOrDefault(file)?.Password));
     }
 
-    private byte[] ReadSecret(string path)
+    /// <param name="unsealed">The secret that the agent has passed, if the path is a sealed:ID.</param>
+    private byte[] ReadSecret(string path, string? unsealed)
     {
         var buffer = new byte[2 * MaxBytes];
         try
         {
-            using var file = File.OpenRead(path);
+            using Stream file = unsealed is null
+                ? File.OpenRead(path)
+                : new MemoryStream(Encoding.UTF8.GetBytes(unsealed));
             var length = file.ReadAtLeast(buffer, buffer.Length, throwOnEndOfStream: false);
             var secret = buffer.AsSpan(0, length).TrimEnd("\r\n"u8);
             if (secret.Length is >= MinSecretBytes and <= MaxBytes && !secret.Contains((byte)'\n'))

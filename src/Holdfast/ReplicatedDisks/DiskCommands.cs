@@ -119,7 +119,7 @@ internal static class DiskCommands
         return OnCopy(
             new(
                 "replace",
-                "Replace a node's copy with a blank device on the same or another node.",
+                "Replace a node's copy with a blank device on any member, or overwrite the copy's own device.",
                 "holdfast disk replace data b --on b:/dev/sdc"
             )
             {

@@ -105,7 +105,9 @@ public sealed class DiskServiceTests : IAsyncLifetime, IAsyncDisposable
         await RefusedAsync("has a current copy", disks.PromoteAsync("data", "b", default));
         await RefusedAsync("is not current", provisioner.ReplaceAsync("data", new("a", At("c")), default));
         Assert.StartsWith("Would give up", await provisioner.ReplaceAsync("data", new("b", At("c")), default));
+        Assert.StartsWith("Would create", await provisioner.CreateAsync(new("new", [At("a"), At("c")]), default));
 
+        Assert.Null(_store.View.FindDisk("new"));
         Assert.Empty(_nodes.Initialized);
         Assert.Equal("a Current, b Outdated", States("data"));
     }
@@ -140,7 +142,10 @@ public sealed class DiskServiceTests : IAsyncLifetime, IAsyncDisposable
 
         await _disks.PromoteAsync("data", "b", default);
 
-        Assert.True(_store.View.FindDisk("data")!.Copies is [{ Mark: null, IsChecked: false }, { IsForced: true }]);
+        Assert.True(
+            _store.View.FindDisk("data")!.Copies
+                is [{ Mark: null, IsChecked: false }, { ForcedState: DrbdDisk.Outdated }]
+        );
     }
 
     [Theory]

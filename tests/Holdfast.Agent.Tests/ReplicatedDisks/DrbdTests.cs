@@ -43,7 +43,7 @@ public sealed class DrbdTests
             {
                 Percent = 12.5,
                 IsResyncHeld = true,
-                OutOfSyncBytes = (32 << 20) - ReplicaSetup.MetadataBytes(32 << 20),
+                OutOfSyncBytes = (32 << 20) - DrbdLayout.MetadataBytes(32 << 20),
             },
             ProcDrbd.Parse(Proc, 703)
         );

@@ -40,6 +40,19 @@ public sealed class ReplicaEvidenceTests
         Assert.Equal(state, ReplicaRules.Next(facts)!.Record!.Copies[0].State);
     }
 
+    [Theory]
+    [InlineData(DrbdDisk.Outdated, true)]
+    [InlineData(DrbdDisk.Inconsistent, false)]
+    public void A_promotion_is_forced_only_in_the_state_that_was_accepted(DrbdDisk state, bool isForced)
+    {
+        var facts = Facts(Current, Outdated, new(DrbdLink.StandAlone, state, DrbdDisk.Unknown), null);
+        var disk = facts.Disk.With(facts.Node, facts.Own with { ForcedState = DrbdDisk.Outdated });
+
+        var plan = ReplicaRules.Next(facts with { Disk = disk, Intent = ReplicaIntent.Promote });
+
+        Assert.Equal(isForced, plan?.Steps.Contains(DrbdStep.PromoteForced) == true);
+    }
+
     [Fact]
     public void A_standby_that_was_reverted_with_its_memory_is_not_promoted()
     {

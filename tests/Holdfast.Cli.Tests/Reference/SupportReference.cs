@@ -28,8 +28,10 @@ internal static partial class SupportReference
 
         The test checks that a prune keeps a fleet machine's new snapshots, but is too short to see them expire.
 
-        The tables do not cover [replicated disks](feature-limits.md#replicated-disks) or
-        [databases in containers](database-containers.md).
+        A role's disk passes the same stages if it is [replicated](replicated-disks.md#backups). That needs the DRBD
+        module, so its backup, restore, recovery in place, failback and rebuild are tested on emulated nodes instead.
+
+        The tables do not cover [databases in containers](database-containers.md).
         """;
 
     public static string Generate()

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Holdfast.Contracts.DisasterRecovery;
 using Holdfast.DisasterRecovery.Storage;
 
@@ -6,6 +7,8 @@ namespace Holdfast.DisasterRecovery.Tests.Steps;
 [Tier(Tier.Quick), Area(Area.Disaster)]
 public sealed class FailbackStepsTests(StepVault vault) : IClassFixture<StepVault>
 {
+    private const string Replicated = "/dev/drbd/holdfast/data";
+
     [Fact]
     public Task After_any_crash_the_repaired_disk_has_every_write_and_the_appliance_is_clean() =>
         StepHarness.ForEachCrashAsync(vault, ArrangeAsync, harness =>
@@ -77,6 +80,42 @@ public sealed class FailbackStepsTests(StepVault vault) : IClassFixture<StepVaul
         harness.Cluster.AssertRunsOn(harness.Plans.StandIn.Url);
         Assert.Null(harness.Cluster.Recoveries.MirrorTarget);
         Assert.Equal(harness.Plans.StandIn.BackupJob, Assert.Single(harness.Cluster.ActiveJobs));
+    }
+
+    [Fact]
+    public Task After_any_crash_a_replicated_disk_has_every_write_and_one_user() =>
+        StepHarness.ForEachCrashAsync(vault, ArrangeReplicatedAsync, harness =>
+        {
+            harness.Cluster.AssertRunsOn(Replicated);
+            Assert.Equal(["db"], harness.Cluster.Roles.UsersOf("data"));
+            Assert.Empty(harness.Cluster.Secrets);
+        });
+
+    [Theory]
+    [InlineData("copy:db/data", false)]
+    [InlineData("^DELETE .*/export$", true)]
+    public async Task A_cancel_leaves_the_role_on_a_disk_that_it_can_reach(string point, bool isSwitched)
+    {
+        using var harness = new StepHarness(vault);
+        var plan = await ArrangeReplicatedAsync(harness);
+        Assert.NotNull(await harness.RunUntilAsync(plan, reached => Regex.IsMatch(reached, point)));
+
+        await harness.CancelAsync();
+
+        Assert.Equal(isSwitched ? Replicated : harness.Plans.StandIn.Url, harness.Cluster.Declared.Device);
+        Assert.DoesNotContain("export", harness.Cluster.Roles.UsersOf("data"));
+    }
+
+    private static async Task<RecoveryPlan> ArrangeReplicatedAsync(StepHarness harness)
+    {
+        await harness.RunAsync(harness.Plans.ForStorage());
+        return harness.Plans.ForFailback(
+            harness.Cluster.Repaired.Disk with
+            {
+                Path = Replicated,
+            },
+            new("data", "export", "b", "iscsi://192.0.2.2:8900/iqn.2026-01.test:export/0")
+        );
     }
 
     private static async Task<RecoveryPlan> ArrangeAsync(StepHarness harness)

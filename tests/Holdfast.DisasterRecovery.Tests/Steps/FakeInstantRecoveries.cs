@@ -1,4 +1,5 @@
 using Holdfast.Blocks.Overlays;
+using Holdfast.Cluster.ReplicatedDisks;
 using Holdfast.Configuration;
 using Holdfast.Contracts.Recoveries;
 using Holdfast.DisasterRecovery.Storage;
@@ -31,6 +32,8 @@ internal sealed class FakeInstantRecoveries(FakeRoles roles, FakeDisks disks)
         foreach (var role in roles.All.Where(one => roles.IsRunning(one.Name.Value)))
         {
             if (role.Resources[0].Text("state") is not { } state || StandInFiles.HasRecovery(state))
+                continue;
+            if (DiskRecords.NameServedBy(role.Resources[0]) is not null)
                 continue;
             CreateRecord(state, "recovery.json");
             if (role.Resources[0].Type == "iscsi-target")
@@ -74,6 +77,8 @@ internal sealed class FakeInstantRecoveries(FakeRoles roles, FakeDisks disks)
     {
         Assert.Null(Describe(role).RequireRunning().Progress);
         Assert.False(OverlayFiles.HasMoved(StateOf(role), disk: 0), "The target has the only current data.");
+        if (DiskRecords.NameIn(target) is { } disk)
+            Assert.True(roles.IsRunning(roles.UsersOf(disk).Single()), "No node serves the replicated disk.");
         (MirrorTarget, _copied) = (target, 0);
         disks.Erase(target);
     }

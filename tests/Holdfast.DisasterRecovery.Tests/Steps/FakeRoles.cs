@@ -1,5 +1,6 @@
 using Holdfast.Agent.Declarations;
 using Holdfast.Cluster.Jobs;
+using Holdfast.Cluster.ReplicatedDisks;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
 using Holdfast.Contracts.DisasterRecovery;
@@ -33,6 +34,9 @@ internal sealed class FakeRoles(FakeDisks disks)
 
     public bool IsRunning(string name) => _owned.Contains(name);
 
+    public IEnumerable<string> UsersOf(string disk) =>
+        All.Where(role => DiskRecords.NameIn(role.Resources[0]) == disk).Select(role => role.Name.Value);
+
     public void Place(string name) => _owned.Add(name);
 
     public void Start(string name) =>
@@ -61,6 +65,8 @@ internal sealed class FakeRoles(FakeDisks disks)
             var present = _specs.GetValueOrDefault(name) ?? role;
             if (present.Resources[0].Text("replaces") is { } lost && lost == DeviceOf(role))
                 Assert.Fail($"The agent refuses to change {name} back to {lost} while 'replaces' is set.");
+            if (DiskRecords.NameIn(role.Resources[0]) is { } disk)
+                Assert.DoesNotContain(UsersOf(disk), other => other != name);
             if (dryRun)
                 continue;
             Assert.False(IsRunning(name) && DeviceOf(role) != DeviceOf(present), $"{name} still uses its disk.");

@@ -46,6 +46,12 @@ internal sealed class StepPlans(StepVault vault, Appliance appliance)
     public RecoveryPlan ForFailback(DiskFacts repaired) =>
         FailbackPlanner.Plan(StepVault.Layout, [new(new(StandIn, Device, new(Device)), repaired)]);
 
+    public RecoveryPlan ForFailback(DiskFacts repaired, DiskExport export) =>
+        FailbackPlanner.Plan(
+            StepVault.Layout,
+            [new(new(StandIn, repaired.Path, new(repaired.Path)) { Export = export }, repaired)]
+        );
+
     public RecoveryPlan ForNodes() =>
         Create(NodesPlanner.Scenario, [.. GuestParameters(), new(StoragePlanner.PasswordParameter, PasswordFile)]);
 

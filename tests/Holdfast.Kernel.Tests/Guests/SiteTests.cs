@@ -68,11 +68,11 @@ public sealed class SiteTests(ITestOutputHelper log)
 
     [RootFact]
     [Area(Area.TwoServers)]
-    public async Task A_file_server_on_a_replicated_disk_keeps_its_files_through_a_move_a_reboot_and_faults() =>
+    public async Task A_file_server_on_a_replicated_disk_keeps_its_files_through_faults_and_a_restored_cluster() =>
         Assert.Equal(
             "",
             await RunAsync(
-                ["move_share", "reboot_owner", "cut_owner_power", "lose_witness"],
+                ["move_share", "reboot_owner", "cut_owner_power", "lose_witness", "restore_cluster"],
                 variables: ["STAGES=two-servers"]
             )
         );

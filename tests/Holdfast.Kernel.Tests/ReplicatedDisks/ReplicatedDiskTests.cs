@@ -4,21 +4,44 @@ using Xunit.Abstractions;
 
 namespace Holdfast.Kernel.Tests.ReplicatedDisks;
 
-/// <summary>The stages in <c>stages.sh</c> look for every acknowledged record after each fault.</summary>
+/// <summary>The stages in the scripts beside this file look for every acknowledged write after each fault.</summary>
 [Slow]
 [Collection(OwnMachineGroup.Name)]
 [Tier(Tier.Machine), Area(Area.ReplicatedDisks)]
 public sealed class ReplicatedDiskTests(ITestOutputHelper log)
 {
     [RootFact]
-    public async Task Two_nodes_on_the_real_module_lose_no_record_through_faults_and_routine_work()
+    public async Task Two_nodes_on_the_real_module_lose_no_record_through_faults_and_routine_work() =>
+        Assert.Equal(0, await RunAsync());
+
+    [RootFact]
+    public async Task A_copy_that_returns_changed_is_resynchronized_and_never_overwrites_the_good_one() =>
+        Assert.Equal(0, await RunAsync("return_changed", "revert_standby", "replace_in_place", "create_terabytes"));
+
+    [RootFact]
+    public async Task A_resync_that_fails_or_is_paused_leaves_the_role_running() =>
+        Assert.Equal(
+            0,
+            await RunAsync(
+                "meet_bad_sector",
+                "fail_write_without_agent",
+                "create_disk",
+                "start_writer",
+                "drop_large_packets",
+                "pause_resync"
+            )
+        );
+
+    [RootFact]
+    public async Task A_disk_on_logical_volumes_is_backed_up_stood_in_for_failed_back_and_rebuilt() =>
+        Assert.Equal(0, await RunAsync("create_on_lvm", "back_up_snapshots", "stand_in", "fail_back", "rebuild"));
+
+    private async Task<int> RunAsync(params string[] stages)
     {
         var program = Path.GetFullPath(Environment.GetEnvironmentVariable("HOLDFAST_PROGRAM") ?? "dist/holdfast");
         var script = Path.Join(Path.GetDirectoryName(program), "../tests/Holdfast.Kernel.Tests/ReplicatedDisks/run");
-
-        var result = await ProcessRunner.RunAsync(new(script, []), default);
-
+        var result = await ProcessRunner.RunAsync(new(script, stages), default);
         log.WriteLine(result.Errors);
-        Assert.Equal(0, result.ExitCode);
+        return result.ExitCode;
     }
 }

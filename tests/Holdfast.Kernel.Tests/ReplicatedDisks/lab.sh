@@ -13,6 +13,10 @@ slowdown=${SLOWDOWN:-3}
 source "$here/../../Holdfast.Lab/Guests/slow-clock.sh"
 # shellcheck source=tests/Holdfast.Kernel.Tests/ReplicatedDisks/stages.sh
 source "$here/stages.sh"
+# shellcheck source=tests/Holdfast.Kernel.Tests/ReplicatedDisks/resyncs.sh
+source "$here/resyncs.sh"
+# shellcheck source=tests/Holdfast.Kernel.Tests/ReplicatedDisks/recoveries.sh
+source "$here/recoveries.sh"
 
 fail() {
   echo "FAILED: $*" >&2
@@ -62,6 +66,7 @@ power_on() {
   for disk in "$1"/vd{a,b,c,d,e} shared; do
     options+=" -drive if=virtio,format=raw,cache=unsafe,file.locking=off,file=$LAB/$disk"
   done
+  options+=" -drive if=virtio,format=raw,cache=unsafe,discard=unmap,detect-zeroes=unmap,file=$LAB/$1/vdg"
   for network in 0 1 2; do
     options+=" -netdev tap,id=n$network,ifname=tap$1$network,script=no,downscript=no"
     options+=" -device virtio-net-pci,netdev=n$network,romfile=,addr=1$network,mac=52:54:00:00:0$network:${host[$1]}"
@@ -78,6 +83,29 @@ power_off() {
   eventually test ! -e "/proc/$pid/fd/0"
 }
 
+# Gives a node that is off new, blank disks.
+install_node() {
+  rm -f "$LAB/$1"/vd?
+  mkfs.ext4 -q "$LAB/$1"/vda 1G >/dev/null
+  truncate -s 48M "$LAB/$1"/vd{b,c}
+  truncate -s 32M "$LAB/$1"/vd{d,e}
+  truncate -s 5T "$LAB/$1"/vdg
+}
+
+create_node() {
+  local network
+  mkdir "$LAB/$1"
+  install_node "$1"
+  for network in 0 1 2; do
+    ip tuntap add "tap$1$network" mode tap
+    ip link set "tap$1$network" up master "net$network"
+  done
+  power_on "$1"
+  socat UNIX-LISTEN:"$LAB/$1"/agent.sock,fork "TCP:10.9.2.${host[$1]}:24,connect-timeout=5" 2>/dev/null &
+}
+
+await_agent() { eventually curl -sm 30 --unix-socket "$LAB/$1/agent.sock" http://node/v1/cluster; }
+
 create_lab() {
   local node network postgres=(/usr/lib/postgresql/*/bin) as=(setpriv --reuid postgres --regid postgres --clear-groups)
   cd "$LAB" || exit
@@ -88,18 +116,7 @@ create_lab() {
     ip address add "10.9.$network.1/24" dev "net$network"
   done
   mkfs.ext4 -q shared 32M >/dev/null
-  for node in "${nodes[@]}"; do
-    mkdir "$node"
-    mkfs.ext4 -q "$node"/vda 1G >/dev/null
-    truncate -s 48M "$node"/vd{b,c}
-    truncate -s 32M "$node"/vd{d,e}
-    for network in 0 1 2; do
-      ip tuntap add "tap$node$network" mode tap
-      ip link set "tap$node$network" up master "net$network"
-    done
-    power_on "$node"
-    socat UNIX-LISTEN:"$node"/agent.sock,fork "TCP:10.9.2.${host[$node]}:24,connect-timeout=5" 2>/dev/null &
-  done
+  for node in "${nodes[@]}"; do create_node "$node"; done
   socat -u UDP-RECV:25 OPEN:acknowledged,creat,append &
   [[ ! ${WITNESS:-} ]] || return 0
   install -d -o postgres store
@@ -108,12 +125,11 @@ create_lab() {
   "${as[@]}" "${postgres[0]}/postgres" -D store -h 10.9.0.1 -k '' >store.log 2>&1 &
 }
 
+# create_cluster [DATABASE]
 create_cluster() {
-  local node store=(--store 'postgres://postgres@10.9.0.1/postgres?sslmode=disable')
+  local node store=(--store "postgres://postgres@10.9.0.1/${1:-postgres}?sslmode=disable")
   [[ ! ${WITNESS:-} ]] || store=()
-  for node in "${nodes[@]}"; do
-    eventually curl -sm 30 --unix-socket "$LAB/$node/agent.sock" http://node/v1/cluster
-  done
+  for node in "${nodes[@]}"; do await_agent "$node"; done
   holdfast a cluster create office --node a --address 10.9.0.11 --profile wan --no-management "${store[@]}"
   join_node b
   [[ ! ${WITNESS:-} ]] || join_node c --witness

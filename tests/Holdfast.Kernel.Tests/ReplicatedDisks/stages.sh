@@ -118,9 +118,11 @@ hang_leash() {
   settled
 }
 
+# The takeover needs DRBD's helper, which must not be in a directory that a hardened host mounts with noexec.
 cut_primary_power() {
   local primary run
   primary=$(owner) run=$(writer_run)
+  on "$(other "$primary")" 'mount -o remount,bind,noexec /var/lib/holdfast; mount -o remount,noexec /run'
   power_off "$primary"
   power_on "$primary"
   eventually has_restarted "$run"
@@ -181,18 +183,19 @@ fail_primary_disk() {
   settled
 }
 
+# verify DISK
 verify() {
   local before
-  before=$(api a disks/data | jq .verifiedAt)
-  holdfast a disk verify data
-  eventually answers a disks/data ".verifiedAt != $before"
+  before=$(api a "disks/$1" | jq .verifiedAt)
+  holdfast a disk verify "$1"
+  eventually answers a "disks/$1" ".verifiedAt != $before"
 }
 
 repair() {
   local secondary run
   secondary=$(other "$(owner)") run=$(writer_run)
   dd if=/dev/urandom of="$LAB/$secondary/vdb" bs=4k seek=7000 count=1 conv=notrunc status=none
-  verify
+  verify data
   answers a disks/data '.differingBytes == 4096 and .health == "degraded"' || fail 'not exactly one block differs'
   holdfast a disk repair data "$secondary"
   settled "$run"
@@ -251,20 +254,13 @@ share_files() {
 
 # After share_files.
 recover_volume() {
-  local node vault=(--vault rest:http://10.9.2.1:8000/office/ --password-file "$LAB/password")
-  echo password-of-the-lab >"$LAB/password"
-  for node in a b; do on $node "echo password-of-the-lab >$LAB/password"; done
-  mkdir -p "$LAB/vaults"
-  holdfast a vault-server --data "$LAB/vaults" --listen 10.9.2.1:8000 >&2 &
-  eventually holdfast a vault init "${vault[@]}"
-  apply "{ kind: Job, name: backup, run: backup, schedule: '0 2 29 2 *', user: root, paths: [/srv/files],
-    vault: '${vault[1]}', password-file: $LAB/password, placement: { with: files } }"
-  holdfast a job run backup --wait --timeout 10m
+  create_vault
+  back_up files /srv/files
   on a 'rm /srv/files/public/file'
   holdfast a recover volume files "${vault[@]}" --no-safety-copy --yes
   eventually is_shared
   healthy old
-  holdfast a role delete backup
+  holdfast a role delete files-backup
   holdfast a role delete files
   eventually answers a disks/old '.role == null'
 }

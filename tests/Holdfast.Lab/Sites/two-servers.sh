@@ -109,3 +109,25 @@ lose_witness() {
   check_files
   expect "$before" "$(epoch)"
 }
+
+restore_cluster() {
+  local node
+  say "Both servers lose their state directories, and a new cluster restores the configuration…"
+  cli a cluster backup "$SITE/office.backup"
+  on a 'base64 /var/lib/holdfast/trust/cluster.key' | base64 --decode >"$SITE/cluster.key"
+  power_off a b proxy-a proxy-b
+  mkdir "$SITE/mount"
+  for node in a b; do
+    mount -t ext4 -o loop,offset=1048576 "$SITE/$node.raw" "$SITE/mount"
+    rm -r "$SITE/mount/var/lib/holdfast"
+    configure_clock "$SITE/mount"
+    umount "$SITE/mount"
+    eventually is_unmounted "$SITE/$node.raw"
+  done
+  create_cluster
+  boot_guests a b
+  cli a cluster restore "$SITE/office.backup" --cluster-key "$SITE/cluster.key" --yes
+  eventually disk a '.health == "healthy"'
+  cli a role start files --wait --timeout 10m
+  check_files
+}

@@ -1,4 +1,5 @@
 using Holdfast.Agent.Resources.Processes;
+using Holdfast.Contracts.Disks;
 using Holdfast.Linux.Iscsi;
 using Holdfast.Linux.Mounts;
 
@@ -8,16 +9,7 @@ namespace Holdfast.Agent.Resources.Disks;
 internal static class BlockDevices
 {
     /// <summary>Whether a declared device is an image file rather than a device.</summary>
-    public static bool IsImage(string device) =>
-        !device.StartsWith("/dev/", StringComparison.Ordinal) && !IsUuid(device, out _) && !IscsiLun.IsUrl(device);
-
-    public static bool IsUuid(string device, out string uuid)
-    {
-        const string prefix = "UUID=";
-        var isUuid = device.StartsWith(prefix, StringComparison.Ordinal);
-        uuid = isUuid ? device[prefix.Length..] : "";
-        return isUuid;
-    }
+    public static bool IsImage(string device) => DiskSource.Parse(device) is DiskSource.Image;
 
     /// <summary>Returns the path of the device (or image) that is declared, or null when there is none here.</summary>
     /// <remarks>Of several with one UUID, it prefers a mounted one. A writer needs <see cref="ListAsync"/>.</remarks>
@@ -32,8 +24,9 @@ internal static class BlockDevices
     /// <summary>Returns every device that a declaration names. There are several if a disk was cloned.</summary>
     public static async Task<List<string>> ListAsync(string device, CancellationToken cancellationToken)
     {
-        if (IscsiLun.Parse(device) is { } lun) return IscsiInitiator.FindAny(lun) is { } session ? [session] : [];
-        if (!IsUuid(device, out var uuid)) return File.Exists(device) ? [device] : [];
+        var source = DiskSource.Parse(device);
+        if (source is DiskSource.Iscsi(var lun)) return IscsiInitiator.FindAny(lun) is { } session ? [session] : [];
+        if (source is not DiskSource.AnyWithUuid { Uuid: { } uuid }) return File.Exists(device) ? [device] : [];
 
         // udev keeps this link when it runs; without it blkid looks at every device, which takes milliseconds more.
         var link = Path.Combine("/dev/disk/by-uuid", uuid);

@@ -1,8 +1,5 @@
 using System.Buffers.Binary;
 using System.ComponentModel;
-using System.Runtime.InteropServices;
-using Holdfast.Linux.Native;
-using Microsoft.Win32.SafeHandles;
 
 namespace Holdfast.Agent.Resources.Disks;
 
@@ -17,7 +14,6 @@ namespace Holdfast.Agent.Resources.Disks;
 internal sealed record DiskHeader(string? FileSystem, string Uuid, bool HasErrors, bool IsDirty, bool IsCheckDue, bool HasMountProtection, ClaimArea? Claim)
 {
     private const int Length = 4096;
-    private const int DirectReadOnly = 0x4000 | 0x80000; // O_RDONLY | O_DIRECT | O_CLOEXEC
 
     /// <summary>
     /// Whether a check must run before mounting. Not after a mere crash: mounting replays the journal in milliseconds, while a
@@ -30,28 +26,12 @@ internal sealed record DiskHeader(string? FileSystem, string Uuid, bool HasError
 
     /// <summary>Reads past the page cache, because another node may have written since this one last looked.</summary>
     /// <exception cref="Win32Exception">It cannot be opened or read.</exception>
-    public static unsafe DiskHeader Read(string device)
+    public static DiskHeader Read(string device)
     {
-        var memory = (byte*)NativeMemory.AlignedAlloc(Length, Length);
-        try
-        {
-            var buffer = new Span<byte>(memory, Length);
-            buffer.Clear();
-
-            using var file = Open(device, DirectReadOnly);
-            var read = LibC.pread((int)file.DangerousGetHandle(), memory, Length, 0);
-            if (read < 0 && Marshal.GetLastPInvokeError() == Errno.InvalidArgument)
-            {
-                using var buffered = Open(device, 0x80000); // An image on a file system without direct reads.
-                read = LibC.pread((int)buffered.DangerousGetHandle(), memory, Length, 0);
-            }
-
-            return read >= 0 ? Parse(buffer) : throw Errno.Failure($"Cannot read {device}");
-        }
-        finally
-        {
-            NativeMemory.AlignedFree(memory);
-        }
+        using var reader = new DirectReader(device);
+        var start = new byte[Length];
+        reader.Read(0, start);
+        return Parse(start);
     }
 
     internal static DiskHeader Parse(ReadOnlySpan<byte> start)
@@ -82,11 +62,4 @@ internal sealed record DiskHeader(string? FileSystem, string Uuid, bool HasError
     }
 
     private static string FormatUuid(ReadOnlySpan<byte> uuid) => new Guid(uuid, bigEndian: true).ToString("D");
-
-    private static SafeFileHandle Open(string path, int flags)
-    {
-        var descriptor = LibC.open(path, flags);
-        if (descriptor < 0 && Marshal.GetLastPInvokeError() == Errno.InvalidArgument) descriptor = LibC.open(path, flags & ~0x4000);
-        return descriptor >= 0 ? new SafeFileHandle(descriptor, ownsHandle: true) : throw Errno.Failure($"Cannot open {path}");
-    }
 }

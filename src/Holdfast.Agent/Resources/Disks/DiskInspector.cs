@@ -1,8 +1,8 @@
 using System.ComponentModel;
 using System.Globalization;
 using Holdfast.Agent.Resources.Processes;
-using Holdfast.Cluster.ReplicatedDisks;
 using Holdfast.Contracts.DisasterRecovery;
+using Holdfast.Contracts.Disks;
 using Holdfast.Linux.Files;
 using Holdfast.Linux.Native;
 using Microsoft.Win32.SafeHandles;
@@ -52,12 +52,12 @@ public static class DiskInspector
         };
         try
         {
-            if (DiskRecords.NameIn(path) is not null && ReadSecondary(path) is { } secondary)
+            var source = DiskSource.Parse(path);
+            if (source is DiskSource.Replicated && ReadSecondary(path) is { } secondary)
                 return secondary;
 
             // Such a link disappears with the file system.
-            var isByContent = Path.GetDirectoryName(path) is "/dev/disk/by-uuid" or "/dev/disk/by-label";
-            return await ReadAsync(isByContent ? BlockDevices.Resolve(path) : path, cancellationToken);
+            return await ReadAsync(source.IsNamedByContent ? BlockDevices.Resolve(path) : path, cancellationToken);
         }
         catch (Exception error)
             when (error is IOException or UnauthorizedAccessException or NotSupportedException or Win32Exception)

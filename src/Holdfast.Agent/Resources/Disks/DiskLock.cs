@@ -1,4 +1,4 @@
-using Holdfast.Cluster.ReplicatedDisks;
+using Holdfast.Contracts.Disks;
 using Holdfast.Leash.Protocol;
 using Microsoft.Extensions.Logging;
 
@@ -12,7 +12,7 @@ internal sealed partial class DiskLock(ResourceContext context)
 {
     private readonly ReservationKey _own = ReservationKey.Of(context.Role.Name.Value, context.Warrant.Epoch);
 
-    private readonly bool _isReplicated = DiskRecords.NameIn(context.Resource) is not null;
+    private readonly bool _needsNone = DiskSource.Of(context.Resource) is { NeedsFencing: false };
 
     private bool _hasNone;
     private int? _initialPaths;
@@ -28,7 +28,7 @@ internal sealed partial class DiskLock(ResourceContext context)
     /// <summary>Reserves the disk, and ends what a lost owner could still write. Returns whether it is reserved now.</summary>
     public async Task<bool> TakeAsync(string path, CancellationToken cancellationToken)
     {
-        if (_isReplicated) return false;
+        if (_needsNone) return false;
         var present = IsRequired || DiskReservation.IsWholeDisk(path) ? await DiskReservation.ReadAsync(path, cancellationToken) : null;
         if (present is null)
         {
@@ -54,7 +54,7 @@ internal sealed partial class DiskLock(ResourceContext context)
     /// <summary>Says what is wrong when the disk is somebody else's by now; null when it is not.</summary>
     public async Task<string?> CheckAsync(string path, CancellationToken cancellationToken)
     {
-        if (_hasNone || _isReplicated) return null;
+        if (_hasNone || _needsNone) return null;
         if (await DiskReservation.ReadAsync(path, cancellationToken) is not { } present)
         {
             _hasNone = !IsHeld; // Most disks: they need not be asked every second.

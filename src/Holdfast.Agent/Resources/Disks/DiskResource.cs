@@ -2,8 +2,8 @@ using System.ComponentModel;
 using Holdfast.Agent.Local;
 using Holdfast.Agent.Resources.Drbd;
 using Holdfast.Cluster;
-using Holdfast.Cluster.ReplicatedDisks;
 using Holdfast.Configuration;
+using Holdfast.Contracts.Disks;
 using Holdfast.Leash.Protocol;
 using Holdfast.Linux.Mounts;
 using Microsoft.Extensions.Logging;
@@ -19,9 +19,12 @@ internal sealed partial class DiskResource(ResourceContext context, string tag) 
     private readonly DiskTools _tools = new(context);
     private readonly DiskLock _lock = new(context);
 
-    private IscsiDisk? Iscsi => field ??= IscsiDisk.LunOf(context.Resource) is { } lun ? new(context, lun, _tools) : null;
-
-    private ReplicaKeeper? Replica => DiskRecords.NameIn(Device) is { } name ? context.Replicas?.Find(name) : null;
+    private IDiskAttachment Attachment => field ??= DiskSource.Parse(Device) switch
+    {
+        DiskSource.Iscsi(var lun) => new IscsiDisk(context, lun, _tools),
+        DiskSource.Replicated(var name) => new ReplicaAttachment(context, name, _tools),
+        _ => new LocalAttachment(context, Device),
+    };
 
     private string Device => context.Resource.RequiredText("device");
 
@@ -36,11 +39,10 @@ internal sealed partial class DiskResource(ResourceContext context, string tag) 
     public async Task OnlineAsync(CancellationToken cancellationToken)
     {
         if (IsBypassed) return;
-        var lun = await LogInAsync(cancellationToken);
-        await PromoteAsync(cancellationToken);
+        var attached = await Attachment.AttachAsync(cancellationToken);
         if (IsHeld) await WriteBackAsync(cancellationToken);
 
-        var path = lun ?? await FindOwnAsync(cancellationToken)
+        var path = attached ?? await Attachment.FindAsync(cancellationToken)
             ?? throw ResourceFailure.Of("disk-missing", $"Node {context.Node} has no device {Device}.", "Run 'lsblk --fs' on that node, and check its cables and paths.");
         var header = await ReadHeaderWithUuidAsync(path, cancellationToken);
         if (context.DataGuard is { } guard)
@@ -86,76 +88,16 @@ internal sealed partial class DiskResource(ResourceContext context, string tag) 
             await _lock.GiveBackAsync(cancellationToken);
         }
 
-        await LogOutAsync(cancellationToken);
-        if (Replica is { } replica) await replica.DemoteAsync(cancellationToken);
+        await Attachment.DetachAsync(cancellationToken);
     }
 
     public async Task<string?> CheckAsync(CancellationToken cancellationToken) =>
         IsBypassed ? null
         : MountTable.At(Target) is not { } mount ? $"{Target} is no longer mounted"
-        : Replica?.Device.Read() is { HasData: false } ? $"neither copy of {Device} can be reached from this node"
+        : Attachment.Check() is { } unreachable ? unreachable
         : await _lock.CheckAsync(mount.Device, cancellationToken) is { } taken ? taken
         : mount.IsReadOnly && !Options("").Split(',').Contains("ro") ? $"the kernel remounted {Target} read-only; the disk or file system may be damaged"
         : null;
-
-    private async Task<string?> FindOwnAsync(CancellationToken cancellationToken) =>
-        await BlockDevices.ListAsync(Device, cancellationToken) is [_, ..] devices
-            ? DiskClones.FindOwn(devices, context.Role.Name.Value, context.Warrant.Epoch)
-                ?? throw ResourceFailure.Of(
-                    "disk-ambiguous",
-                    $"On node {context.Node}, {DiskClones.Describe(Device, devices)}, and Holdfast cannot tell "
-                        + "which of them has the role's current data.",
-                    "Detach the clone, give it another UUID, or name the role's disk by a link in /dev/disk/by-id.")
-            : null;
-
-    private async Task PromoteAsync(CancellationToken cancellationToken)
-    {
-        if (DiskRecords.NameIn(Device) is not { } name) return;
-        var replica = Replica ?? throw LocalReplicas.NotCurrent(context.Node, name);
-        try
-        {
-            await replica.PromoteAsync(
-                name,
-                command => _tools.RunDrbdAsync(command, cancellationToken),
-                context.ReportWaiting,
-                cancellationToken);
-        }
-        finally
-        {
-            await _tools.CloseAsync();
-        }
-    }
-
-    private async Task<string?> LogInAsync(CancellationToken cancellationToken)
-    {
-        if (Iscsi is null) return null;
-        try
-        {
-            return await Iscsi.LogInAsync(cancellationToken);
-        }
-        finally
-        {
-            await _tools.CloseAsync();
-        }
-    }
-
-    // A session without a mount writes nothing, and the next start here replaces it.
-    private async Task LogOutAsync(CancellationToken cancellationToken)
-    {
-        if (Iscsi is null) return;
-        try
-        {
-            if (await Iscsi.LogOutAsync(cancellationToken) is { } reason) Log.SessionLeft(context.Logger, context.Unit, reason);
-        }
-        catch (LeashRefusedException error)
-        {
-            Log.SessionLeft(context.Logger, context.Unit, error.Message);
-        }
-        finally
-        {
-            await _tools.CloseAsync();
-        }
-    }
 
     private async Task ClaimInStoreAsync(DiskHeader header, string path, CancellationToken cancellationToken)
     {
@@ -235,7 +177,7 @@ internal sealed partial class DiskResource(ResourceContext context, string tag) 
 
     private async Task ReleaseAsync(CancellationToken cancellationToken)
     {
-        if ((Iscsi is null ? await FindOwnAsync(cancellationToken) : Iscsi.Device) is not { } path) return;
+        if (await Attachment.FindAsync(cancellationToken) is not { } path) return;
 
         var header = ReadHeader(path);
         if (header.Claim is ClaimArea.Held { Claim: { State: ClaimState.Claimed } claim }
@@ -289,8 +231,5 @@ internal sealed partial class DiskResource(ResourceContext context, string tag) 
 
         [LoggerMessage(3134, LogLevel.Warning, "The claim of {Unit} was not marked as released: {Reason}")]
         public static partial void ClaimLeft(ILogger logger, string unit, string reason);
-
-        [LoggerMessage(3136, LogLevel.Warning, "The iSCSI session of {Unit} was not closed: {Reason}")]
-        public static partial void SessionLeft(ILogger logger, string unit, string reason);
     }
 }

@@ -1,8 +1,8 @@
 using System.ComponentModel;
 using Holdfast.Agent.Resources.Recoveries;
-using Holdfast.Cluster.ReplicatedDisks;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
+using Holdfast.Contracts.Disks;
 using Holdfast.Leash.Protocol;
 using Holdfast.Linux.Iscsi;
 using Holdfast.Linux.Mounts;
@@ -35,7 +35,7 @@ internal sealed class DiskResourceType : IResourceType
 
     /// <summary>Whether, after an owner was lost, a role with this disk must wait for an operator's word (leases rule 15).</summary>
     public static bool NeedsConfirmedEnd(ResourceSpec disk) =>
-        disk.Text("fence") is not ("lease" or "reservation") && DiskRecords.NameIn(disk) is null;
+        disk.Text("fence") is not ("lease" or "reservation") && DiskSource.Of(disk) is not { NeedsFencing: false };
 
     /// <summary>Whether, where the disk is reserved for its owner, that takes the place of the word: the next owner's reservation ends whatever the lost one could write.</summary>
     public static bool TrustsReservation(ResourceSpec disk) => disk is { Type: TypeName } && disk.Text("fence") is null;
@@ -46,7 +46,8 @@ internal sealed class DiskResourceType : IResourceType
     /// <summary>Whether a lost owner is switched off for this disk.</summary>
     public static bool FencedByPower(ResourceSpec disk) => disk.Text("fence") is "power";
 
-    public IEnumerable<(string Key, int Format)> NewerKeysOf(ResourceSpec resource) => IscsiDisk.LunOf(resource) is null ? [] : [("device: iscsi://", IscsiDisk.SinceFormat)];
+    public IEnumerable<(string Key, int Format)> NewerKeysOf(ResourceSpec resource) =>
+        DiskSource.Of(resource) is DiskSource.Iscsi ? [("device: iscsi://", IscsiDisk.SinceFormat)] : [];
 
     public IEnumerable<SpecProblem> Validate(RoleSpec role, ResourceSpec resource)
     {
@@ -55,7 +56,8 @@ internal sealed class DiskResourceType : IResourceType
         foreach (var problem in ResourceProperties.CheckChoice(role, resource, "fsck", "when-dirty", "always", "never")) yield return problem;
         foreach (var problem in ResourceProperties.CheckChoice(role, resource, "fence", "reservation", "operator", "power", "lease")) yield return problem;
 
-        if (DiskRecords.NameIn(resource) is not null)
+        var source = DiskSource.Of(resource);
+        if (source is DiskSource.Replicated)
         {
             if (resource.Text("fence") is not null)
                 yield return new(
@@ -71,11 +73,11 @@ internal sealed class DiskResourceType : IResourceType
         if (resource.Text("device") is { } device)
         {
             var path = ResourceProperties.PathOf(role, resource, "device");
-            if (BlockDevices.IsUuid(device, out var uuid))
+            if (source is DiskSource.AnyWithUuid { Uuid: { } uuid })
             {
                 if (uuid.Length == 0 || uuid.Contains('/', StringComparison.Ordinal)) yield return new(path, $"'{device}' is not a valid UUID=…; copy it from blkid.");
             }
-            else if (!device.StartsWith('/') && !IscsiLun.IsUrl(device))
+            else if (source is DiskSource.Image { Path: not ['/', ..] })
             {
                 yield return new(path, $"is '{device}'; it must be UUID=…, a path under /dev or an image file's absolute path.");
             }
@@ -96,8 +98,9 @@ internal sealed class DiskResourceType : IResourceType
         var (declared, target) = (resource.RequiredText("device"), resource.RequiredText("target"));
         if (File.Exists(target)) problems.Add(new(ResourceProperties.PathOf(role, resource, "target"), $"{target} is a file on node {context.Node}; it must be a directory."));
 
-        if (DiskRecords.NameIn(resource) is not null) return problems; // Only its primary can open it.
-        if (IscsiDisk.LunOf(resource) is { } lun)
+        var source = DiskSource.Parse(declared);
+        if (source is DiskSource.Replicated) return problems; // Only its primary can open it.
+        if (source is DiskSource.Iscsi(var lun))
             return [.. problems, .. RecoveryResourceType.AsProblems(role, resource, await IscsiDisk.CheckOnNodeAsync(resource, lun, context, cancellationToken))];
 
         var path = ResourceProperties.PathOf(role, resource, "device");

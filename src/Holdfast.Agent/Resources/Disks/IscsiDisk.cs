@@ -1,14 +1,17 @@
 using Holdfast.Agent.Resources.Processes;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
+using Holdfast.Contracts.Disks;
 using Holdfast.Contracts.Nodes;
+using Holdfast.Leash.Protocol;
 using Holdfast.Linux.Iscsi;
 using Holdfast.Store;
+using Microsoft.Extensions.Logging;
 
 namespace Holdfast.Agent.Resources.Disks;
 
 /// <summary>The login of a <c>disk</c> whose device is an iSCSI LUN. Only the role's owner has a session.</summary>
-internal sealed class IscsiDisk(ResourceContext context, IscsiLun lun, DiskTools tools)
+internal sealed partial class IscsiDisk(ResourceContext context, IscsiLun lun, DiskTools tools) : IDiskAttachment
 {
     public const string UserKey = "chap-user";
     public const string SecretKey = "chap-secret-file";
@@ -21,17 +24,12 @@ internal sealed class IscsiDisk(ResourceContext context, IscsiLun lun, DiskTools
         context.Time
     );
 
-    /// <summary>Gets the LUN's device; null without a session.</summary>
-    public string? Device => _initiator.Find(lun);
-
-    public static IscsiLun? LunOf(ResourceSpec resource) =>
-        resource.Type == DiskResourceType.TypeName ? IscsiLun.Parse(resource.Text("device") ?? "") : null;
-
     public static IEnumerable<(string Key, string Message)> Validate(ResourceSpec resource)
     {
         // The message does not repeat the value: other programs accept a secret in such a URL.
-        var isLun = IscsiLun.IsUrl(resource.Text("device") ?? "");
-        if (isLun && LunOf(resource) is null)
+        var source = DiskSource.Of(resource);
+        var isLun = source is DiskSource.Iscsi or DiskSource.InvalidUrl;
+        if (source is DiskSource.InvalidUrl)
             yield return ("device", $"must have the form {IscsiLun.Form}, with a LUN from 0 to 255 and no secret.");
 
         if (!isLun && resource.Text(ReplacesKey) is not null)
@@ -54,12 +52,13 @@ internal sealed class IscsiDisk(ResourceContext context, IscsiLun lun, DiskTools
     /// <summary>Refuses a return to a replaced disk, as when an old configuration file is applied.</summary>
     public static IEnumerable<SpecProblem> ValidateChange(RoleSpec? before, RoleSpec after) =>
         from present in before?.Resources ?? []
-        where LunOf(present) is not null && present.Text(ReplacesKey) is not null
+        let standIn = DiskSource.Of(present) as DiskSource.Iscsi
+        where standIn is not null && present.Text(ReplacesKey) is not null
         from disk in after.Resources
         where RoleDisks.DeviceOf(disk) == present.Text(ReplacesKey)
         select new SpecProblem(
             ResourceProperties.PathOf(after, disk, "device"),
-            $"names a disk with outdated data, which {LunOf(present)} has replaced. Run 'holdfast recover failback' "
+            $"names a disk with outdated data, which {standIn.Lun} has replaced. Run 'holdfast recover failback' "
                 + $"on the appliance. To give up the newer data instead, first apply the current role without '{ReplacesKey}'."
         );
 
@@ -79,14 +78,14 @@ internal sealed class IscsiDisk(ResourceContext context, IscsiLun lun, DiskTools
 
         // A role must stay changeable while its storage is down.
         if (
-            context.Present?.Resources.Any(present => LunOf(present) == lun) != true
+            context.Present?.Resources.Any(present => DiskSource.Of(present) == new DiskSource.Iscsi(lun)) != true
             && await IscsiInitiator.WhyUnreachableAsync(lun, TimeProvider.System, cancellationToken) is { } cause
         )
             problems.Add(("device", $"node {context.Node} cannot reach {lun.Portal} ({cause}); check the firewall."));
         return problems;
     }
 
-    public async Task<string> LogInAsync(CancellationToken cancellationToken)
+    public async Task<string?> AttachAsync(CancellationToken cancellationToken)
     {
         // Each session has another device for the same LUN, so the check of the new device would miss these mounts.
         var sameLun = InitiatorSession
@@ -110,13 +109,36 @@ internal sealed class IscsiDisk(ResourceContext context, IscsiLun lun, DiskTools
         {
             throw ResourceFailure.Of("disk-login-failed", error.Message, error.Hint, error);
         }
+        finally
+        {
+            await tools.CloseAsync();
+        }
     }
 
-    /// <summary>Returns why the session remains; null if it has ended.</summary>
-    public async Task<string?> LogOutAsync(CancellationToken cancellationToken) =>
-        MountOf(_initiator.Devices) is { } target
-            ? $"it is still mounted on {target}"
-            : await _initiator.LogOutAsync(cancellationToken);
+    public Task<string?> FindAsync(CancellationToken cancellationToken) => Task.FromResult(_initiator.Find(lun));
+
+    // A session without a mount writes nothing, and the next start here replaces it.
+    public async Task DetachAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (MountOf(_initiator.Devices) is { } target)
+                LogSessionLeft(context.Logger, context.Unit, $"it is still mounted on {target}");
+            else if (await _initiator.LogOutAsync(cancellationToken) is { } reason)
+                LogSessionLeft(context.Logger, context.Unit, reason);
+        }
+        catch (LeashRefusedException error)
+        {
+            LogSessionLeft(context.Logger, context.Unit, error.Message);
+        }
+        finally
+        {
+            await tools.CloseAsync();
+        }
+    }
+
+    [LoggerMessage(3136, LogLevel.Warning, "The iSCSI session of {Unit} was not closed: {Reason}")]
+    private static partial void LogSessionLeft(ILogger logger, string unit, string reason);
 
     private static string? MountOf(IEnumerable<string> devices) =>
         devices.Select(DiskResourceType.FindMount).FirstOrDefault(mount => mount is not null)?.Target;

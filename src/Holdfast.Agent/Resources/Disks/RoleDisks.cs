@@ -1,3 +1,4 @@
+using Holdfast.Cluster.ReplicatedDisks;
 using Holdfast.Cluster.Roles;
 using Holdfast.Cluster.Volumes;
 using Holdfast.Configuration;
@@ -10,8 +11,19 @@ internal static class RoleDisks
     /// <summary>The folder on which a resource mounts a disk or a shared volume, itself or by an agent such as Filesystem; null when it mounts none.</summary>
     public static string? FolderOf(ResourceSpec resource) => resource.Type == VolumeSpec.ResourceType ? resource.Text("path") : Of(resource, own: "target", agents: "directory");
 
-    /// <summary>The device of that disk, as it was declared; null when it mounts none.</summary>
-    public static string? DeviceOf(ResourceSpec resource) => Of(resource, own: "device", agents: "device");
+    /// <summary>The device of that disk, as it was declared, or the replicated disk that it serves.</summary>
+    public static string? DeviceOf(ResourceSpec resource) =>
+        DiskRecords.NameIn(resource) is { } name
+            ? DiskRecords.DevicePrefix + name
+            : Of(resource, own: "device", agents: "device");
+
+    /// <summary>The key that names that device.</summary>
+    public static string DeviceKeyOf(ResourceSpec resource) => resource.Type switch
+    {
+        DiskResourceType.TypeName => "device",
+        OpenCluster.OcfResourceType.TypeName => "parameters",
+        _ => "images",
+    };
 
     /// <summary>Whether a path is a folder, or in it.</summary>
     public static bool IsWithin(string path, string folder) => path == folder || path.StartsWith(folder.TrimEnd('/') + "/", StringComparison.Ordinal);

@@ -15,6 +15,9 @@ internal static class DiskStatus
     /// <param name="activities">What the node of each copy reports, if the nodes were asked.</param>
     public static ReplicatedDisk Describe(ClusterView view, DiskRecord disk, params DiskActivity?[] activities)
     {
+        // The record keeps a timed pause during the next attempt, to count the attempts.
+        if (disk.Pause?.Until is not null && activities.Any(activity => activity?.Link >= DrbdLink.Connected))
+            disk = disk with { Pause = null };
         var isAvailable = disk.Copies.Any(copy => copy.State == ReplicaState.Current && view.IsThere(copy.Node));
         var problems = disk.Copies.Select(copy => ProblemOf(view, disk, copy)).OfType<string>().ToList();
         var areBothRunning = activities is [not null, not null];
@@ -83,7 +86,7 @@ internal static class DiskStatus
                     + $"files, and see the kernel log there. Once the blocks are rewritten, run {resume}.",
             { Until: { } until, Attempts: var attempts } =>
                 $"The resync lost its connection {Plural.Of(attempts, "time")}. If the link answers pings, compare the "
-                    + $"MTU along it. The next attempt is at {Phrases.Instant(until)}, or after {resume}.",
+                    + $"MTU along it. It is tried again from {Phrases.Instant(until)}, or after {resume}.",
             _ => $"The resync is paused until you run {resume}.",
         };
     }

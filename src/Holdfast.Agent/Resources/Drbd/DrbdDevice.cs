@@ -50,6 +50,10 @@ internal sealed class DrbdDevice(DrbdModule module, int minor)
     /// <summary>Gets the ID of the copy that is configured here, if any.</summary>
     public string? CopyId => ReadNote("copy");
 
+    /// <summary>Gets the position in the kernel's log from which DRBD has passed errors on, while it does.</summary>
+    public long? PassesErrorsSince =>
+        long.TryParse(ReadNote(PassesErrorsNote), CultureInfo.InvariantCulture, out var position) ? position : null;
+
     private string Minor => minor.ToString(CultureInfo.InvariantCulture);
 
     private string Resource => $"holdfast-{Minor}";
@@ -134,16 +138,19 @@ internal sealed class DrbdDevice(DrbdModule module, int minor)
         }
 
         if (Read() is { PassesErrors: true, Disk: not DrbdDisk.Diskless })
-            await PassErrorsAsync(pass: false, stop);
+            await DetachOnErrorsAsync(stop);
     }
 
-    public async Task PassErrorsAsync(bool pass, CancellationToken stop)
+    public Task PassErrorsAsync(long logPosition, CancellationToken stop)
     {
-        if (pass)
-            WriteNote(PassesErrorsNote, "");
-        await SetupAsync(["disk-options", Minor, $"--on-io-error={(pass ? "pass_on" : "detach")}"], stop);
-        if (!pass)
-            File.Delete(Path.Join(Notes, PassesErrorsNote));
+        WriteNote(PassesErrorsNote, logPosition.ToString(CultureInfo.InvariantCulture));
+        return SetupAsync(["disk-options", Minor, "--on-io-error=pass_on"], stop);
+    }
+
+    public async Task DetachOnErrorsAsync(CancellationToken stop)
+    {
+        await SetupAsync(["disk-options", Minor, "--on-io-error=detach"], stop);
+        File.Delete(Path.Join(Notes, PassesErrorsNote));
     }
 
     public Task HoldResyncAsync(bool hold, CancellationToken stop) =>

@@ -54,9 +54,11 @@ internal sealed class DrbdMetadata(DrbdModule module, int minor, DiskReplica cop
     private Task<string> RunAsync(string[] arguments, CancellationToken stop)
     {
         string[] place = copy.Metadata is null ? [copy.Device, "internal"] : [copy.Metadata, "flex-external"];
-        return module.RunWithoutLimitAsync(
-            ["drbdmeta", minor.ToString(CultureInfo.InvariantCulture), "v08", .. place, .. arguments],
-            stop
-        );
+        string[] command = ["drbdmeta", minor.ToString(CultureInfo.InvariantCulture), "v08", .. place, .. arguments];
+
+        // These two write the whole bitmap.
+        return arguments[0] is "create-md" or "check-resize"
+            ? module.RunWithoutLimitAsync(command, stop)
+            : module.RunAsync(command, stop);
     }
 }

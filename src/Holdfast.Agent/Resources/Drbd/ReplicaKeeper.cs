@@ -161,7 +161,7 @@ internal sealed class ReplicaKeeper(ReplicaServices services, int port) : IDispo
                 Now = services.Time.GetUtcNow(),
                 PeerOwnsRole = view.OwnerOfDisk(disk.Name) == disk.PeerOf(services.Node).Node,
                 WasDetachedIntact = _wasDetachedIntact,
-                IsRewriting = view.RoleOfDisk(disk.Name)?.WriteBack is not null,
+                IsRewriting = view.IsRewritten(disk.Name),
                 Format = view.Settings!.Format,
             }
             : null;

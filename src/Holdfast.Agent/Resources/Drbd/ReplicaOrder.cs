@@ -10,6 +10,6 @@ internal sealed record ReplicaOrder(DiskRecord Disk, bool Adopt = false, string?
     /// <summary>Gets whether both devices are all zeros, so that only what is written needs a resync.</summary>
     public bool AreZeroed { get; init; }
 
-    /// <summary>Gets the ID of the copy that is given up. Its devices may be used again without being erased.</summary>
-    public string? Replaces { get; init; }
+    /// <summary>Gets the copy that is given up. Its own devices may be used again without being erased.</summary>
+    public DiskReplica? Replaces { get; init; }
 }

@@ -22,9 +22,6 @@ internal sealed class ReplicaSetup(ReplicaServices services, ReplicaKeeper keepe
 
     private DrbdDevice Device => keeper.Device;
 
-    /// <summary>The size of DRBD's metadata: 36 KiB, and a bit for each 4 KiB in whole blocks.</summary>
-    public static long MetadataBytes(long deviceBytes) => (9 + ((deviceBytes + (1 << 27) - 1) >> 27)) * 4096;
-
     public static void RequireAddress(string address, int port)
     {
         var endpoint = new IPEndPoint(IPAddress.Parse(address), port);
@@ -86,7 +83,7 @@ internal sealed class ReplicaSetup(ReplicaServices services, ReplicaKeeper keepe
             var isSame = BlockDevices.Resolve(metadata.Path) == BlockDevices.Resolve(data.Path);
             RequireSuitable(
                 isSame ? metadata with { UsedBy = "also the data device" } : metadata,
-                MetadataBytes(data.Bytes) + (1 << 20),
+                DrbdLayout.MetadataBytes(data.Bytes) + (1 << 20),
                 adopt: false
             );
         }
@@ -103,7 +100,7 @@ internal sealed class ReplicaSetup(ReplicaServices services, ReplicaKeeper keepe
                 Device = data.StablePath ?? data.Path,
                 Metadata = metadata?.StablePath ?? metadata?.Path,
             },
-            metadata is null ? (data.Bytes & ~4095) - MetadataBytes(data.Bytes) : data.Bytes,
+            metadata is null ? DrbdLayout.UsableBytes(data.Bytes) : data.Bytes,
             data.SectorBytes!.Value,
             data.Uuid
         );
@@ -210,7 +207,13 @@ internal sealed class ReplicaSetup(ReplicaServices services, ReplicaKeeper keepe
             return device;
         var metadata = DrbdSuperblock.Find(path, isExternal: false, order.Disk.Port)
             ?? DrbdSuperblock.Find(path, isExternal: true, order.Disk.Port);
-        if (order.Replaces is { } old && (metadata?.Is(old) ?? HasAdoptedData(order.Disk)))
+
+        // A snapshot of the old copy has the same ID and UUID, but is another device.
+        if (
+            order.Replaces is { } old
+            && (IsThis(old.Device) || IsThis(old.Metadata))
+            && (metadata?.Is(old.Id) ?? HasAdoptedData(order.Disk))
+        )
             return device with { Content = null, IsBlank = true };
         var user = services
             .Store.View.AllDisks()
@@ -219,6 +222,8 @@ internal sealed class ReplicaSetup(ReplicaServices services, ReplicaKeeper keepe
                 && (metadata?.Is(copy.Id) ?? HasAdoptedData(disk))
             );
         return user is null ? device : device with { UsedBy = $"a copy of replicated disk {user.Name}" };
+
+        bool IsThis(string? other) => other is not null && BlockDevices.Resolve(other) == BlockDevices.Resolve(path);
 
         bool HasAdoptedData(DiskRecord disk) => disk.AdoptedUuid is not null && CopyLocator.HasFileSystem(disk, path);
     }

@@ -37,7 +37,8 @@ internal sealed class ReplicaUpkeep(ReplicaServices services, DrbdDevice device)
         }
 
         if (
-            facts.Own is { State: ReplicaState.Current, IsForced: false }
+            facts.Own.State == ReplicaState.Current
+            && drbd.Disk != facts.Own.ForcedState
             && drbd is { Disk: < DrbdDisk.Consistent, IsConnected: false }
         )
             throw DrbdModule.Failure(

@@ -14,6 +14,9 @@ internal sealed class ResyncGuard(DrbdDevice device) : IDisposable
     /// <returns>Whether it did.</returns>
     public async Task<bool> DetachIfWriteFailedAsync(CancellationToken stop)
     {
+        // The write may have failed while no agent was running.
+        if (_log is null && device.PassesErrorsSince is { } position)
+            _log = KernelLog.TryOpen(position);
         if (_log?.HasReported($"{Path.GetFileName(device.DevicePath)}: local WRITE IO error") != true)
             return false;
         if (device.Read() is { Disk: not DrbdDisk.Diskless })
@@ -34,7 +37,7 @@ internal sealed class ResyncGuard(DrbdDevice device) : IDisposable
             _log ??= KernelLog.TryOpen();
         var mayPassErrors = isRunning && _log is not null;
         if (mayPassErrors != drbd.PassesErrors)
-            await device.PassErrorsAsync(mayPassErrors, stop);
+            await (mayPassErrors ? device.PassErrorsAsync(_log!.Position, stop) : device.DetachOnErrorsAsync(stop));
         else if (!isRunning)
             Dispose();
         var hold = IsSource(facts) && !isRunning && !drbd.IsMirrored;

@@ -2,6 +2,7 @@ using System.Net;
 using System.Text.RegularExpressions;
 using Holdfast.Agent.Resources.Names;
 using Holdfast.Cluster.Naming;
+using Holdfast.Cluster.ReplicatedDisks;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
 using Holdfast.Contracts.Recoveries;
@@ -23,6 +24,14 @@ internal sealed partial class IscsiTargetType() : RecoveryResourceType("iscsi-ta
         Option = null,
     };
 
+    private static readonly RecoveryKey ChapSecret = RecoveryKey.File(
+        "chap-secret-file",
+        "A file with the CHAP secret, on the role's disk or on every node, or sealed:ID."
+    ) with
+    {
+        AcceptsSealedPassword = true,
+    };
+
     private static readonly RecoveryKey[] Keys =
     [
         IscsiName("iqn", "The target's name, such as iqn.2026-01.com.example:orders.") with
@@ -36,7 +45,8 @@ internal sealed partial class IscsiTargetType() : RecoveryResourceType("iscsi-ta
         RecoveryKey.File(
             "images",
             "Image files, served after the snapshots. They must be on a disk in depends-on, "
-                + "unless the role has one possible owner."
+                + "unless the role has one possible owner. Such a role can instead serve one replicated disk, "
+                + "as 'holdfast recover failback' does."
         ) with
         {
             Option = "--image",
@@ -55,7 +65,7 @@ internal sealed partial class IscsiTargetType() : RecoveryResourceType("iscsi-ta
             Option = null,
         },
         new("chap-user", "The CHAP user name that initiators log in with."),
-        RecoveryKey.File("chap-secret-file", "A file with the CHAP secret, on the role's disk or on every node."),
+        ChapSecret,
         new("mutual-chap-user", "The CHAP user name with which the target authenticates to initiators."),
         RecoveryKey.File("mutual-chap-secret-file", "A file with the target's own CHAP secret."),
         IscsiName("allow-initiators", "The initiator names that may log in. The default is all.") with
@@ -69,6 +79,16 @@ internal sealed partial class IscsiTargetType() : RecoveryResourceType("iscsi-ta
 
     public override IEnumerable<(string Key, string Path)> WrittenPathsOf(ResourceSpec resource) =>
         base.WrittenPathsOf(resource).Concat(resource.Phrases("images").Select(image => ("images", image)));
+
+    public override IEnumerable<(string Key, int Format)> NewerKeysOf(ResourceSpec resource)
+    {
+        foreach (var key in base.NewerKeysOf(resource))
+            yield return key;
+        if (DiskRecords.NameServedBy(resource) is not null)
+            yield return ($"images: {DiskRecords.DevicePrefix}", DiskRecords.ServingFormat);
+        if (ChapSecret.ValuesOf(resource).Any(ChapSecret.IsSealedPassword))
+            yield return ($"{ChapSecret.Name}: sealed:", DiskRecords.ServingFormat);
+    }
 
     protected override IEnumerable<string> CommandOf(RoleSpec role, ResourceSpec resource) =>
         [
@@ -88,6 +108,9 @@ internal sealed partial class IscsiTargetType() : RecoveryResourceType("iscsi-ta
         var luns = resource.Phrases("snapshots").Length + resource.Phrases("images").Length;
         if (luns is 0 or > MostLuns)
             yield return ("snapshots", $"snapshots and images name {luns} LUNs; a target needs 1 to {MostLuns}.");
+
+        if (resource.Phrases("images") is [_, _, ..] images && images.Any(one => DiskRecords.NameIn(one) is not null))
+            yield return ("images", "names a replicated disk, which must be the only image.");
 
         var addresses = ListenAddress.Of(role, resource);
         if (addresses.Count == 0)

@@ -1,4 +1,6 @@
+using Holdfast.Agent.Resources.Drbd;
 using Holdfast.Agent.Resources.Processes;
+using Holdfast.Cluster.ReplicatedDisks;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
 using Holdfast.Contracts.Nodes;
@@ -31,6 +33,9 @@ internal sealed class RecoveryResource(ResourceContext context, RecoveryResource
 
     public int ProcessId { get; private set; }
 
+    private ReplicaAttachment? Replica =>
+        DiskRecords.NameServedBy(context.Resource) is { } name ? new(context, name, new(context)) : null;
+
     private List<string> MountPoints => [.. type.MountPointsOf(context.Resource).Select(mount => mount.Path)];
 
     public async Task<bool> TryAdoptAsync(HeldUnit held, CancellationToken cancellationToken) =>
@@ -41,6 +46,8 @@ internal sealed class RecoveryResource(ResourceContext context, RecoveryResource
     // The process is announced only when it serves, so that an earlier exit is reported here, with its cause.
     public async Task OnlineAsync(CancellationToken cancellationToken)
     {
+        if (Replica is { } replica)
+            await replica.AttachAsync(cancellationToken);
         while (true)
         {
             var log = new RecoveryLog(_logFile);
@@ -64,23 +71,11 @@ internal sealed class RecoveryResource(ResourceContext context, RecoveryResource
                 ? await jobs.MakeRoomAsync(context.Role.Name, target, cancellationToken)
                 : null;
         await StopAsync(cancellationToken);
+        if (Replica is { } replica)
+            await replica.DetachAsync(cancellationToken);
     }
 
     public Task<string?> CheckAsync(CancellationToken cancellationToken) => Task.FromResult<string?>(null);
-
-    // In the environment, which only root can read.
-    private static async Task<string[]> FindSecretsAsync(
-        ResourceContext context,
-        string vault,
-        string passwordFile,
-        CancellationToken cancellationToken
-    )
-    {
-        if (context.Logins is not { } find)
-            return [];
-        var secrets = await find([vault, passwordFile], cancellationToken);
-        return [.. secrets.GetValueOrDefault(vault)?.ToVariables(vault) ?? [], .. SealedPassword.VariablesOf(secrets)];
-    }
 
     private async Task<int> StartAsync(CancellationToken cancellationToken)
     {
@@ -112,16 +107,24 @@ internal sealed class RecoveryResource(ResourceContext context, RecoveryResource
             .Leash.StopAsync(context.Unit, SignalNames.Terminate, context.Resource.StopTimeout, cancellationToken)
             .AsEffectOf("stop-failed", $"{context.Unit} could not be stopped");
 
+    // In the environment, which only root can read.
     private async Task<string[]> FindLoginAsync(CancellationToken cancellationToken)
     {
-        if (context.Resource.Text("vault") is not { } vault)
+        if (context.Logins is not { } find || type.SecretsOf(context.Resource) is not [_, ..] names)
             return [];
         while (true)
         {
             try
             {
-                var passwordFile = context.Resource.Text(RecoveryKeys.PasswordFile.Name) ?? "";
-                return await FindSecretsAsync(context, vault, passwordFile, cancellationToken);
+                var (secrets, vault) = (
+                    await find([.. names], cancellationToken),
+                    context.Resource.Text("vault") ?? ""
+                );
+                return
+                [
+                    .. secrets.GetValueOrDefault(vault)?.ToVariables(vault) ?? [],
+                    .. SealedPassword.VariablesOf(secrets),
+                ];
             }
             catch (StoreUnavailableException)
             {

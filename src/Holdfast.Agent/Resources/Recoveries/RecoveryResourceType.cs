@@ -37,10 +37,17 @@ internal abstract class RecoveryResourceType : IResourceType
     public static RecoveryResourceType? Of(ResourceSpec resource) =>
         All.FirstOrDefault(type => type.Name == resource.Type);
 
-    public IEnumerable<(string Key, int Format)> NewerKeysOf(ResourceSpec resource) =>
+    public virtual IEnumerable<(string Key, int Format)> NewerKeysOf(ResourceSpec resource) =>
         from key in _keys
         where key.SinceFormat is not null && key.IsSet(resource)
         select (key.Name, key.SinceFormat!.Value);
+
+    /// <summary>The vault and the sealed passwords, whose secrets the command gets from the agent.</summary>
+    public List<string> SecretsOf(ResourceSpec resource) =>
+        [
+            .. RecoveryKeys.Vault.ValuesOf(resource),
+            .. _keys.SelectMany(key => key.ValuesOf(resource).Where(key.IsSealedPassword)),
+        ];
 
     /// <summary>The name under which the recovery is listed.</summary>
     public static string NameOf(RoleSpec role, ResourceSpec resource) => $"{role.Name}.{resource.Name}";

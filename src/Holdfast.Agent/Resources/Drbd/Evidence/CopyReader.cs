@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Holdfast.Agent.Resources.Disks;
 using Holdfast.Cluster.ReplicatedDisks;
 
@@ -28,7 +29,7 @@ internal static class CopyReader
                 ? default
                 : (header.Uuid, header.FileSystem == "xfs" ? XfsLog.Read(reader) : Ext4Journal.Read(reader));
         }
-        catch (IOException)
+        catch (Exception error) when (error is IOException or Win32Exception)
         {
             // The rules treat a journal that cannot be read as no proof.
             return (header.Uuid, null);

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Globalization;
+using Holdfast.Agent.Resources.Disks;
 using static System.Buffers.Binary.BinaryPrimitives;
 
 namespace Holdfast.Agent.Resources.Drbd.Evidence;

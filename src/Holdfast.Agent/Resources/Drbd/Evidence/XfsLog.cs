@@ -1,3 +1,4 @@
+using Holdfast.Agent.Resources.Disks;
 using Holdfast.Cluster.ReplicatedDisks;
 using static System.Buffers.Binary.BinaryPrimitives;
 
