@@ -40,7 +40,7 @@ needs_of() {
         needs+=("${shared_volume_needs[@]}" "${recovery_needs[@]}" "${machine_needs[@]}" "${type_needs[@]}")
         needs+=("${console_needs[@]}")
         ;;
-      replicated-disks)
+      replicated-*)
         needs+=("${machine_needs[@]}" "${console_needs[@]}" "${recovery_needs[@]}" mkfs.xfs)
         needs+=(drbdsetup socat smbd smbclient)
         ;;
@@ -76,7 +76,7 @@ fetch_for() {
       for suite in bookworm trixie; do tests/Holdfast.EndToEnd.Tests/Hosts/build-root.sh "$suite" >/dev/null; done
     fi
     case $selection in
-      replicated-disks) need_kernel ;;
+      replicated-*) need_kernel ;;
       resources | backup | sync-shares | instant | images | volume* | disaster*) need_kernel; need_guest_agent ;;
     esac
   done

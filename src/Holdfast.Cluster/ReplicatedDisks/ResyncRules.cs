@@ -16,7 +16,9 @@ public static class ResyncRules
     /// <summary>Whether this node has lost the connection to a peer that it had begun to resynchronize.</summary>
     internal static bool HasLostAttempt(ReplicaFacts facts) =>
         facts is { Own.State: ReplicaState.Current, Peer: { State: ReplicaState.Outdated, IsChecked: true } }
-        && facts.Drbd is { Link: DrbdLink.Connecting } and ({ IsSuspended: true } or { PassesErrors: true })
+        && facts.Drbd
+            is { Link: DrbdLink.Connecting }
+                and ({ IsSuspended: true, IsResyncHeld: true } or { PassesErrors: true })
         && !IsPaused(facts.Disk, facts.Now);
 
     /// <summary>Whether a resync to this node has ended without the blocks that the source could not read.</summary>

@@ -77,6 +77,18 @@ public sealed class ReplicaEvidenceTests
         Assert.Equal(settled, plan.Record!.Copies[1].Mark!.Settled);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Losing_a_copy_that_was_just_replaced_is_no_failed_attempt(bool hasTriedResync)
+    {
+        var facts = Facts(Current, Outdated, Lost with { IsSuspended = true, IsResyncHeld = hasTriedResync }, null);
+
+        var plan = ReplicaRules.Next(facts with { Disk = facts.Disk.WithResyncFrom(facts.Node, facts.Now) })!;
+
+        Assert.Equal(hasTriedResync, plan.Record!.Pause is not null);
+    }
+
     [Fact]
     public void A_resync_that_keeps_losing_its_link_is_retried_after_growing_pauses()
     {

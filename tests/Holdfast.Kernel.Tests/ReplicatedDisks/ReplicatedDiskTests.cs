@@ -15,10 +15,12 @@ public sealed class ReplicatedDiskTests(ITestOutputHelper log)
         Assert.Equal(0, await RunAsync());
 
     [RootFact]
+    [Area(Area.ReplicatedResyncs)]
     public async Task A_copy_that_returns_changed_is_resynchronized_and_never_overwrites_the_good_one() =>
         Assert.Equal(0, await RunAsync("return_changed", "revert_standby", "replace_in_place", "create_terabytes"));
 
     [RootFact]
+    [Area(Area.ReplicatedResyncs)]
     public async Task A_resync_that_fails_or_is_paused_leaves_the_role_running() =>
         Assert.Equal(
             0,
@@ -33,8 +35,12 @@ public sealed class ReplicatedDiskTests(ITestOutputHelper log)
         );
 
     [RootFact]
+    [Area(Area.ReplicatedRecoveries)]
     public async Task A_disk_on_logical_volumes_is_backed_up_stood_in_for_failed_back_and_rebuilt() =>
-        Assert.Equal(0, await RunAsync("create_on_lvm", "back_up_snapshots", "stand_in", "fail_back", "rebuild"));
+        Assert.Equal(
+            0,
+            await RunAsync("create_on_lvm", "back_up_snapshots", "create_appliance", "stand_in", "fail_back", "rebuild")
+        );
 
     private async Task<int> RunAsync(params string[] stages)
     {

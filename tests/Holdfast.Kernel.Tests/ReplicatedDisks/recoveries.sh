@@ -33,8 +33,8 @@ forget_later_records() { cat "$LAB/backed-up" >"$LAB/acknowledged"; }
 create_on_lvm() {
   local node
   for node in a b; do
-    on $node "modprobe dm-snapshot; dmsetup --noudevsync create pv --table '0 1048576 linear /dev/vdg 0'
-      vgcreate -q vg /dev/mapper/pv; lvcreate -q -Zn -L 32M -n data vg; lvcreate -q -Zn -L 304M -n xfs vg"
+    on $node 'export LVM_SUPPRESS_FD_WARNINGS=1; modprobe dm-snapshot; vgcreate -q vg /dev/vdg
+      lvcreate -q -Zn -L 32M -n data vg; lvcreate -q -Zn -L 304M -n xfs vg'
   done
   holdfast a disk create data --on a:/dev/vg/data --on b:/dev/vg/data --address a:10.9.1.11 --address b:10.9.1.12
   holdfast a disk create xfs --on a:/dev/vg/xfs --on b:/dev/vg/xfs --filesystem xfs
@@ -51,7 +51,7 @@ back_up_snapshots() {
   back_up_writer
   holdfast a restore "${vault[@]}" latest --path /srv/data --target "$LAB/restored"
   sort "$LAB/restored/srv/data/records" | comm -13 - <(sort "$LAB/backed-up") | cmp - /dev/null
-  on "$(owner)" '! lvs --noheadings -o origin | grep .'
+  on "$(owner)" '! lvs --noheadings -o origin 2>/dev/null | grep data'
   settled "$run"
 
   mount_on_a xfs
@@ -64,11 +64,10 @@ back_up_snapshots() {
 }
 
 on_appliance() { PATIENCE=1500 on c "$product/holdfast $* ${vault[*]}"; }
-has_device() { answers a roles/writer ".declaration | contains(\"device: $1\")"; }
+has_device() { answers a roles/writer ".declaration | test(\"device: .?$1\")"; }
 
-stand_in() {
-  local node run
-  back_up_writer
+create_appliance() {
+  local node
   create_node c
   await_agent c
   for node in a b c; do
@@ -77,8 +76,12 @@ stand_in() {
       echo 'node.conn[0].timeo.noop_out_interval = 0' >>/etc/iscsi/iscsid.conf; iscsid >/dev/null 2>&1"
   done
   give_password c
-  holdfast c cluster create appliance --node c --single-node --profile wan --no-management
+  holdfast c cluster create appliance --node c --single-node --profile wan
   PATIENCE=900 on c "$product/holdfast appliance init office --address 10.9.0.13 --directory /var/lib/holdfast/appliance"
+}
+
+stand_in() {
+  back_up_writer
   holdfast a role stop writer --wait --timeout 10m
   forget_later_records
   on_appliance recover storage --yes

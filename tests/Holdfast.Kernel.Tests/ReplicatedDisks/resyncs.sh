@@ -41,7 +41,7 @@ mount_on_a() {
 
 # stamp NAME WORD: overwrites a file in place, as a database does, and then commits the journal.
 stamp() {
-  on a "yes $2 | dd of=/srv/$1/pages bs=1M count=2 iflag=fullblock conv=notrunc,fsync status=none
+  on a "yes $2 2>/dev/null | dd of=/srv/$1/pages bs=1M count=2 iflag=fullblock conv=notrunc,fsync status=none
     touch /srv/$1/$2; sync -f /srv/$1"
 }
 
@@ -54,7 +54,7 @@ both_have() {
   for node in a b; do
     answers a "disks/$1" ".owner == \"$node\"" || holdfast a role move "$1" --to $node
     eventually has_mounted $node "$1"
-    on $node "yes $2 | cmp -n 2M - /srv/$1/pages"
+    on $node "yes $2 2>/dev/null | cmp -n 2M - /srv/$1/pages"
   done
 }
 
@@ -167,10 +167,11 @@ fail_write_without_agent() {
   on a "xargs pgrep -f 'holdfast agent' -P </run/leash.pid | xargs kill -KILL
     dd if=/dev/zero of=/dev/$device bs=4k seek=7680 count=1 oflag=direct status=none || true
     dmesg | grep '$device: local WRITE IO error'"
-  eventually on a "dmesg | grep '$device: disk(.*-> Diskless'"
+  eventually answers a disks/aged '.health == "unavailable" and any(.copies[]; .state == "failed")'
   remap a aged "0 65536 linear /dev/vdg $start"
   holdfast a disk rate aged default
-  eventually holdfast a disk promote aged a --force
+  refused 'writes that failed on its device' holdfast a disk promote aged a
+  holdfast a disk promote aged a --force
   holdfast a role start aged
   both_have aged served
   retire aged
@@ -216,6 +217,6 @@ create_terabytes() {
   mount_on_a huge
   stamp huge sparse
   holdfast a role move huge --to b --wait --timeout 10m
-  on b 'yes sparse | cmp -n 2M - /srv/huge/pages'
+  on b 'yes sparse 2>/dev/null | cmp -n 2M - /srv/huge/pages'
   (($(du -m "$LAB/b/vdg" | cut -f 1) < before + 1024)) || fail 'unused space was copied'
 }

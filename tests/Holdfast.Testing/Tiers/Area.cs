@@ -71,6 +71,12 @@ public static class Area
     /// <summary>Replicated disks, with DRBD on two emulated nodes.</summary>
     public const string ReplicatedDisks = "replicated-disks";
 
+    /// <summary>Copies of replicated disks that return changed, and resyncs that fail, on emulated nodes.</summary>
+    public const string ReplicatedResyncs = "replicated-resyncs";
+
+    /// <summary>A backup, a failback and a rebuild of a replicated disk, on emulated nodes.</summary>
+    public const string ReplicatedRecoveries = "replicated-recoveries";
+
     /// <summary>The guide "Two servers and a witness", on emulated Debian guests with systemd.</summary>
     public const string TwoServers = "two-servers";
 

@@ -99,6 +99,9 @@ internal static class DiskStatus
             { State: ReplicaState.Current } => null,
             { Doubt: { } doubt and not CopyDoubt.Unproven } =>
                 $"The copy {Describe(doubt)}, so the writes that it lacks are lost; how many is not known.",
+            { State: ReplicaState.Failed, CurrentUntil: { } until }
+                when disk.PeerOf(copy.Node) is { State: ReplicaState.Outdated } peer && !(peer.CurrentUntil > until) =>
+                $"The writes that failed on its device before {Phrases.Instant(until)} are lost.",
             { CurrentUntil: null } => $"Any writes that reached only {other} are lost; how many is not known.",
             { State: ReplicaState.Unconfirmed } =>
                 $"Writes are lost only if the device on {copy.Node} failed just before the outage, "

@@ -70,6 +70,8 @@ internal sealed class ReplicaKeeper(ReplicaServices services, int port) : IDispo
                         var mayAct = view.OwnerOfDisk(name) == services.Node;
                         if (mayAct && IsStale(facts))
                             await RemoveAsync(stop);
+                        else if (await RecordFailedWriteAsync(view, facts, stop))
+                            reportWaiting($"a write to replicated disk {name} has failed");
                         else if (mayAct && ReplicaRules.IsPromoted(facts))
                             return;
                         else if (
@@ -197,8 +199,8 @@ internal sealed class ReplicaKeeper(ReplicaServices services, int port) : IDispo
 
     private async Task<bool> StepAsync(ClusterView view, ReplicaFacts facts, CancellationToken stop)
     {
-        if (await Guard.DetachIfWriteFailedAsync(stop))
-            return true;
+        if (await RecordFailedWriteAsync(view, facts, stop))
+            return false;
         if (facts.Drbd is { IsPrimary: true } or { IsSuspended: true })
             facts = facts with { Intent = await IntentAsync(view.OwnerOfDisk(facts.Disk.Name) == services.Node, stop) };
         var verified = Upkeep.Verifier.Observe(facts);
@@ -218,6 +220,24 @@ internal sealed class ReplicaKeeper(ReplicaServices services, int port) : IDispo
         if (facts.Drbd is not null || facts.Own.State == ReplicaState.Failed)
             _problem = null;
         return false;
+    }
+
+    // DRBD acknowledged the write because the peer has it, so this copy must not be attached again as the current one.
+    private async Task<bool> RecordFailedWriteAsync(ClusterView view, ReplicaFacts facts, CancellationToken stop)
+    {
+        if (!await Guard.DetachIfWriteFailedAsync(stop))
+            return false;
+        if (facts.Own.State == ReplicaState.Failed)
+            Guard.ForgetFailure();
+        else if (Device.Read() is not { HasData: true } and not { IsSuspended: true })
+        {
+            var next = facts.Disk.With(facts.Node, ReplicaState.Failed, facts.Now);
+            await services.Store.TryCommitAsync(view, next.Name, next, stop);
+            return true;
+        }
+
+        // Rule 4 lets a peer that has caught up take its place, and rule 6 must not wait for the store.
+        return facts.Drbd?.Disk > DrbdDisk.Diskless;
     }
 
     private async Task<ReplicaIntent> IntentAsync(bool isOwner, CancellationToken stop)

@@ -9,20 +9,23 @@ namespace Holdfast.Agent.Resources.Drbd;
 internal sealed class ResyncGuard(DrbdDevice device) : IDisposable
 {
     private KernelLog? _log;
+    private bool _hasFailed;
 
     /// <summary>Detaches a source on which a write has failed. DRBD would go on reading the old block.</summary>
-    /// <returns>Whether it did.</returns>
+    /// <returns>Whether a write has failed, until <see cref="ForgetFailure"/> is called.</returns>
     public async Task<bool> DetachIfWriteFailedAsync(CancellationToken stop)
     {
         // The write may have failed while no agent was running.
         if (_log is null && device.PassesErrorsSince is { } position)
             _log = KernelLog.TryOpen(position);
-        if (_log?.HasReported($"{Path.GetFileName(device.DevicePath)}: local WRITE IO error") != true)
-            return false;
-        if (device.Read() is { Disk: not DrbdDisk.Diskless })
+        _hasFailed |= _log?.HasReported($"{Path.GetFileName(device.DevicePath)}: local WRITE IO error") == true;
+        if (_hasFailed && device.Read() is { Disk: not DrbdDisk.Diskless })
             await device.DetachAsync(stop);
-        return true;
+        return _hasFailed;
     }
+
+    /// <summary>Call this once the cluster has recorded the copy as failed.</summary>
+    public void ForgetFailure() => _hasFailed = false;
 
     /// <summary>Call this before a connection is made.</summary>
     public Task PrepareAsync(ReplicaFacts facts, CancellationToken stop) =>
