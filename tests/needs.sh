@@ -69,6 +69,9 @@ fetch_for() {
     case $selection in postgres | postgres-operations) need_new_postgres ;; esac
     case $selection in fleet | sql-server | upgrade) need_fleet_clients ;; esac
     case $selection in instant | images) need_helper_kernel ;; mysql | contract) need_mysql ;; esac
+    if [[ $selection == membership ]]; then
+      for suite in bookworm trixie; do tests/Holdfast.EndToEnd.Tests/Membership/fetch-etcd.sh "$suite" >/dev/null; done
+    fi
     if [[ $selection == hosts ]]; then
       for suite in bookworm trixie; do tests/Holdfast.EndToEnd.Tests/Hosts/build-root.sh "$suite" >/dev/null; done
     fi

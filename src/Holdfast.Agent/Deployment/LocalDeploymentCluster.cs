@@ -6,6 +6,7 @@ using Holdfast.Agent.Operations;
 using Holdfast.Cluster.Leases;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
+using Holdfast.Cluster.Voting;
 using Holdfast.Contracts.Deployment;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Store;
@@ -38,7 +39,7 @@ internal sealed class LocalDeploymentCluster(
             local.Identity.Address,
             local.Identity.ApiPort,
             local.EtcdOptions is not null,
-            nodes.Count(node => node.Voter) < Admission.Voters,
+            nodes.Count(node => node.Voter) < VoterRoster.Minimum,
             [
                 .. nodes.Select(node => new DeployNode(
                     node.Name.Value,

@@ -51,7 +51,7 @@ internal sealed class Examination(LocalNode local, LeaseKeeper keeper, PeerClien
     public async Task<Pulse> PulseAsync(CancellationToken cancellationToken)
     {
         string? etcd = null;
-        if (local is { EtcdOptions: { } options, Identity.Voter: true })
+        if (local is { OwnMemberOptions: { } options, Identity.Voter: true })
         {
             using var member = new EtcdCluster(options) { Timeout = TimeSpan.FromMilliseconds(500) };
             try

@@ -2,6 +2,7 @@ using Holdfast.Agent.Etcd;
 using Holdfast.Agent.Local;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Planning;
+using Holdfast.Cluster.Voting;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Store.Etcd;
 using Holdfast.Store.Postgres;
@@ -24,13 +25,13 @@ internal sealed class StoreCheck : ICheck
         {
             using var survey = new VoterSurvey(local, context.Time);
             var voters = await survey.AskAsync(cancellationToken);
-            findings.Add(OfQuorum(context, StoreQuorum.Of(state.View with { ObservedVoters = voters })));
+            findings.Add(OfQuorum(context, state.View with { ObservedVoters = voters }));
             findings.AddRange(VoterRules.Describe(voters).Select(what => context.Warning(Name, what, VoterRules.Hint)));
         }
 
         if (local is { Identity.Store: StoreKind.Postgres, Keys: { } keys } && PostgresAddress.Parse(keys.LoadStoreAddress()).Exposure is { } exposure)
             findings.Add(context.Warning(Name, exposure, $"Add sslmode=verify-full to the URL in {context.StateDirectory}/trust/store.url and run 'systemctl restart holdfast', one node at a time. Then change the database password."));
-        if (!local.Identity.Voter || local.EtcdOptions is not { } options) return findings;
+        if (!local.Identity.Voter || local.OwnMemberOptions is not { } options) return findings;
         // The usual limit is short, so that a renewal can try another member. Here it would fail a busy one.
         using var etcd = new EtcdCluster(options with { ConnectTimeout = TimeSpan.FromSeconds(3) });
         try
@@ -48,11 +49,15 @@ internal sealed class StoreCheck : ICheck
         return findings;
     }
 
-    private static Finding OfQuorum(CheckContext context, StoreQuorum quorum) => quorum switch
+    private static Finding OfQuorum(CheckContext context, ClusterView view)
     {
-        { Holds: false } => context.Problem(Name, quorum.ToString(), "Bring a node or the witness back online."),
-        { Voters: 1 } => context.Warning(Name, "The cluster has one voter and stops if it fails.", "Join two more nodes, or a node and a witness."),
-        { IsBarely: true } => context.Warning(Name, quorum.ToString(), "Start the nodes that are down, or join another node or a witness."),
-        _ => context.Ok(Name, quorum.ToString()),
-    };
+        var (quorum, advice) = (StoreQuorum.Of(view), VoterAdvice.NextStep(view, context.Time.GetUtcNow()));
+        return quorum switch
+        {
+            { Holds: false } => context.Problem(Name, quorum.ToString(), advice),
+            { Voters: 1 } => context.Warning(Name, "The cluster has one voter and stops if it fails.", advice),
+            { IsBarely: true } => context.Warning(Name, quorum.ToString(), advice),
+            _ => context.Ok(Name, quorum.ToString()),
+        };
+    }
 }

@@ -6,7 +6,7 @@ using Holdfast.Store.Etcd;
 
 namespace Holdfast.Agent.Etcd;
 
-/// <summary>Runs this voter's etcd member, and keeps the list of voters current.</summary>
+/// <summary>Runs this node's etcd member while it votes, and keeps the list of voters current.</summary>
 internal sealed class EtcdFeature : IAgentFeature, IDisposable
 {
     private readonly NodeContext _node;
@@ -14,7 +14,7 @@ internal sealed class EtcdFeature : IAgentFeature, IDisposable
     public EtcdFeature(NodeContext node)
     {
         _node = node;
-        var supervisor = node.Local is { Keys: { } keys, EtcdOptions: not null, Identity: { Voter: true } identity }
+        var supervisor = node.Local is { Keys: { } keys, EtcdOptions: not null, Identity: { Client: false } identity }
             ? new EtcdSupervisor(
                 identity,
                 keys,
@@ -37,12 +37,13 @@ internal sealed class EtcdFeature : IAgentFeature, IDisposable
             loops.Add("voter list update", FollowVotersAsync);
         if (Member.Mark is not { } mark)
             return;
-        loops.Add(
-            "etcd maintenance",
-            new UpkeepKeeper(new EtcdUpkeep(_node.Local.EtcdOptions!), _node.Journal, _node.Time).RunAsync
-        );
-        loops.Add("etcd stream check", new SilentStreamCloser(_node.Local, _node.Journal, _node.Time).RunAsync);
-        loops.Add("store copy tracking", new MarkKeeper(_node.Local, Member, mark, _node.Time).RunAsync);
+        var upkeep = new EtcdUpkeep(_node.Local.OwnMemberOptions!);
+        Add("etcd maintenance", new UpkeepKeeper(upkeep, _node.Journal, _node.Time).RunAsync);
+        Add("etcd stream check", new SilentStreamCloser(_node.Local, _node.Journal, _node.Time).RunAsync);
+        Add("store copy tracking", new MarkKeeper(_node.Local, Member, mark, _node.Time).RunAsync);
+
+        void Add(string name, Func<CancellationToken, Task> loop) =>
+            loops.Add(name, stop => Member.WhileMemberAsync(loop, stop));
     }
 
     public void OnLeashEvent(LeashEvent happened)
@@ -51,7 +52,7 @@ internal sealed class EtcdFeature : IAgentFeature, IDisposable
             _ = etcd.OnExitAsync(
                 exited.ExitCode,
                 Member.Turn,
-                () => _node.Condition.LeftBehind is not null,
+                () => _node.Condition.LeftBehind is not null || Member.Supervisor is null,
                 CancellationToken.None
             );
     }
@@ -63,8 +64,10 @@ internal sealed class EtcdFeature : IAgentFeature, IDisposable
     {
         while (true)
         {
-            var state = _node.Feed.Current;
-            if (state is not null && _node.Condition.LeftBehind is null)
+            var (state, isCurrent) = (_node.Feed.Current, _node.Feed.Trouble is null);
+
+            // While the store is unreachable, the view may be older than the voters that a search has found.
+            if (state is not null && isCurrent && _node.Condition.LeftBehind is null)
             {
                 var voters = state
                     .View.Nodes.Values.Where(node => node.Value is { Voter: true, Intent: not NodeIntent.Evicted })
@@ -87,7 +90,10 @@ internal sealed class EtcdFeature : IAgentFeature, IDisposable
                     );
             }
 
-            await _node.Feed.WaitForNewsAsync(state, cancellationToken);
+            if (isCurrent)
+                await _node.Feed.WaitForNewsAsync(state, cancellationToken);
+            else
+                await _node.Feed.WaitForChangeAsync(state, cancellationToken);
         }
     }
 }

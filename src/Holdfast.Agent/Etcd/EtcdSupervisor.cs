@@ -25,7 +25,13 @@ internal sealed class EtcdSupervisor(NodeIdentity identity, NodeKeys keys, strin
     /// <summary>Stands in a member's tag between what it was started with and whom it trusted then: it reads the file of authorities only once.</summary>
     private const string Trusting = " trusting ";
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan FailureWindow = TimeSpan.FromSeconds(20);
     private int _exits;
+    private int _failures;
+    private long _failedAt;
+
+    /// <summary>Gets how often in a row the member has ended itself with an error, each soon after the last.</summary>
+    public int Failures => time.GetElapsedTime(_failedAt) < FailureWindow ? _failures : 0;
 
     /// <summary>Gets or sets its timing, for the next start.</summary>
     public TimingProfile Profile { get; set; } = profile;
@@ -34,7 +40,7 @@ internal sealed class EtcdSupervisor(NodeIdentity identity, NodeKeys keys, strin
     public string DataDirectory { get; } = Path.Combine(stateDirectory, identity.EtcdFolder ?? "etcd");
 
     /// <summary>Starts the member as this identity has it from the next start on: it joined again.</summary>
-    public void Become(NodeIdentity joined) => identity = joined;
+    public void Become(NodeIdentity joined) => (identity, _exits, _failures) = (joined, 0, 0);
 
     /// <summary>Starts the member unless the leash already holds one started the same way.</summary>
     /// <param name="cancellationToken">Ends the wait for its start.</param>
@@ -67,6 +73,8 @@ internal sealed class EtcdSupervisor(NodeIdentity identity, NodeKeys keys, strin
     /// <param name="cancellationToken">Gives it up.</param>
     public async Task OnExitAsync(int exitCode, SemaphoreSlim turn, Func<bool> isOver, CancellationToken cancellationToken)
     {
+        // Go exits with 1 after a fatal error and with 2 after a panic. A signal says nothing about the data.
+        if (exitCode is 1 or 2) (_failures, _failedAt) = (Failures + 1, time.GetTimestamp());
         var (pause, told) = (NextPause(), "");
         journal.Add("etcd.exited", $"The local etcd member exited with code {exitCode}; restarting it in {pause.TotalMilliseconds:0} ms. Its log is {stateDirectory}/log/etcd.log.");
         for (; ; pause = NextPause())
@@ -135,8 +143,8 @@ internal sealed class EtcdSupervisor(NodeIdentity identity, NodeKeys keys, strin
         "--heartbeat-interval", Milliseconds(Profile.EtcdHeartbeat), "--election-timeout", Milliseconds(Profile.EtcdElection),
         // Our client asks over HTTP/2 whether the member still lives more often than etcd allows by default.
         "--grpc-keepalive-min-time", "500ms",
-        // Its check refuses every change of members for five seconds after the last. What it protects from, a quorum that counts
-        // a member that never starts, cannot happen here: members join as learners and vote once they have caught up.
+        // Its check refuses every change of members for five seconds after the last, and every addition while a voter
+        // is down. Members join as learners instead, and StoreQuorum guards each removal (ADR 176).
         "--strict-reconfig-check=false",
         // A declaration is applied as one, however many roles it has.
         "--max-txn-ops", StoreTransaction.MaxOperations.ToString(CultureInfo.InvariantCulture),

@@ -18,40 +18,72 @@ internal sealed class LocalMember(
 {
     private static readonly TimeSpan StoreLimit = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan AskLimit = TimeSpan.FromMilliseconds(500);
-    private readonly EtcdCluster? _cluster = local.EtcdOptions is { } options
-        ? new(options) { Timeout = AskLimit }
-        : null;
+    private readonly Lock _gate = new();
+    private (EtcdOptions Options, EtcdCluster Client)? _cluster;
+    private CancellationTokenSource _tenure = new();
 
-    public EtcdSupervisor? Supervisor => supervisor;
+    /// <summary>Gets the supervisor of this node's member; null while it has none.</summary>
+    public EtcdSupervisor? Supervisor => local.Identity.Voter ? supervisor : null;
+
+    /// <summary>Gets the supervisor, also while there is no member; null if this node can never have one.</summary>
+    public EtcdSupervisor? Launcher => supervisor;
+
+    /// <summary>Gets a token that is cancelled when this node next gains or loses its member.</summary>
+    public CancellationToken Tenure => _tenure.Token;
 
     public VoterSurvey Voters { get; } = new(local, time);
 
-    /// <summary>Gets the mark of this voter's copy of the store.</summary>
+    /// <summary>Gets the mark of this node's copy of the store; null if it can never have one.</summary>
     public CopyMark? Mark => mark;
 
     /// <summary>Gets the lock for starting and stopping the member. A recovery keeps it.</summary>
     public SemaphoreSlim Turn { get; } = new(1, 1);
 
     /// <summary>The mark to report in the lease: 0 without a copy, null while the copy may be stale.</summary>
-    public long? ProvenMark() => condition.CopyProblem is null ? mark?.Own ?? 0 : null;
+    public long? ProvenMark() => Supervisor is null ? 0 : condition.CopyProblem is null ? mark!.Own : null;
+
+    /// <summary>Saves an identity with or without a member. The caller holds <see cref="Turn"/>.</summary>
+    public void Become(Func<NodeIdentity, NodeIdentity> change)
+    {
+        local.Keep(change);
+        supervisor!.Become(local.Identity);
+        supervisor.Profile = local.StoreProfile;
+        Interlocked.Exchange(ref _tenure, new()).Cancel();
+        condition.CopyProblem = null;
+    }
+
+    /// <summary>Runs a loop whenever this node has a member, until cancelled.</summary>
+    public async Task WhileMemberAsync(Func<CancellationToken, Task> loop, CancellationToken cancellationToken)
+    {
+        while (!cancellationToken.IsCancellationRequested)
+        {
+            using var either = CancellationTokenSource.CreateLinkedTokenSource(Tenure, cancellationToken);
+            try
+            {
+                await (Supervisor is null ? Task.Delay(Timeout.InfiniteTimeSpan, time, either.Token) : loop(either.Token));
+            }
+            catch (OperationCanceledException) when (either.IsCancellationRequested) { }
+        }
+    }
 
     /// <summary>The node whose member is the leader; null when there is none or it cannot be asked.</summary>
     public async Task<string?> LeaderAsync(CancellationToken cancellationToken)
     {
-        if (_cluster is null || local.Feed.Current is null)
+        if (local.EtcdOptions is null || local.Feed.Current is null)
             return local.Identity.Store == StoreKind.Embedded ? local.Name.Value : null;
         try
         {
-            var status = await _cluster
-                .StatusAsync(local.EtcdOptions!.Endpoints[0], cancellationToken)
+            var (options, cluster) = Connect();
+            var status = await cluster
+                .StatusAsync(options.Endpoints[0], cancellationToken)
                 .WaitAsync(TimeSpan.FromMilliseconds(200), time, cancellationToken);
             return status.LeaderId == 0
                 ? null
-                : (await _cluster.MembersAsync(cancellationToken))
+                : (await cluster.MembersAsync(cancellationToken))
                     .FirstOrDefault(member => member.Id == status.LeaderId)
                     ?.Name;
         }
-        catch (Exception exception) when (exception is HoldfastException or TimeoutException)
+        catch (Exception exception) when (exception is HoldfastException or TimeoutException or ObjectDisposedException)
         {
             return null;
         }
@@ -82,14 +114,14 @@ internal sealed class LocalMember(
     public async Task UseProfileAsync(TimingProfile profile, CancellationToken cancellationToken)
     {
         local.Keep(known => known with { Profile = profile.Name });
-        if (supervisor is null)
+        if (Supervisor is not { } running)
             return;
-        supervisor.Profile = profile;
+        running.Profile = profile;
 
         // A stopped member is started again even if the caller has gone.
         await RestartAsync(
             $"with timing profile {profile.Name}",
-            () => supervisor.EnsureRunningAsync(CancellationToken.None),
+            () => running.EnsureRunningAsync(CancellationToken.None),
             cancellationToken
         );
     }
@@ -122,13 +154,27 @@ internal sealed class LocalMember(
     {
         Turn.Dispose();
         Voters.Dispose();
-        _cluster?.Dispose();
+        _cluster?.Client.Dispose();
+        _tenure.Dispose();
+    }
+
+    private (EtcdOptions Options, EtcdCluster Client) Connect()
+    {
+        lock (_gate)
+        {
+            var options = local.EtcdOptions!;
+            if (_cluster is { } known && ReferenceEquals(known.Options, options))
+                return known;
+            _cluster?.Client.Dispose();
+            _cluster = (options, new(options) { Timeout = AskLimit });
+            return _cluster.Value;
+        }
     }
 
     private async Task WaitForLeaderAsync(string purpose, CancellationToken cancellationToken)
     {
-        var own = local.EtcdOptions!.Endpoints[0];
-        using var member = new EtcdCluster(local.EtcdOptions with { Endpoints = [own] }) { Timeout = AskLimit };
+        var own = local.OwnMemberOptions!.Endpoints[0];
+        using var member = new EtcdCluster(local.OwnMemberOptions) { Timeout = AskLimit };
         using var limit = new CancellationTokenSource(StoreLimit, time);
         while (true)
         {

@@ -25,7 +25,7 @@ internal sealed partial class SilentStreamCloser(LocalNode local, EventJournal j
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        using var etcd = new EtcdCluster(local.EtcdOptions!);
+        using var etcd = new EtcdCluster(local.OwnMemberOptions!);
         var mayBeStalled = false;
         while (true)
         {
@@ -52,7 +52,7 @@ internal sealed partial class SilentStreamCloser(LocalNode local, EventJournal j
     {
         try
         {
-            var status = await etcd.StatusAsync(local.EtcdOptions!.Endpoints[0], cancellationToken);
+            var status = await etcd.StatusAsync(local.OwnMemberOptions!.Endpoints[0], cancellationToken);
             return status.LeaderId == 0 && EtcdVersions.Parse(status.Version) >= FirstAffected;
         }
         catch (HoldfastException)

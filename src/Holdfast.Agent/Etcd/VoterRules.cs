@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Holdfast.Agent.Local;
 using Holdfast.Cluster.Naming;
+using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Planning;
 using Holdfast.Store.Etcd;
 
@@ -39,6 +40,21 @@ internal static class VoterRules
             problems.ToImmutable(),
             answers.Min(answer => EtcdVersions.Parse(answer.Status?.Version))
         );
+    }
+
+    /// <summary>Finds each member's node by its address. An evicted node's address may have a new owner.</summary>
+    public static ImmutableArray<ObservedMember> Identify(IEnumerable<EtcdMember> members, ClusterView view, ulong leader)
+    {
+        var nodes = view
+            .Nodes.Values.Select(node => node.Value)
+            .OrderBy(node => node.Intent == NodeIntent.Evicted)
+            .ToLookup(node => new Uri(EtcdAddress.PeerUrl(node.Address)));
+        return
+        [
+            .. from member in members
+            let node = member.PeerAddresses.SelectMany(url => nodes[url]).FirstOrDefault()
+            select new ObservedMember(member.Id, node?.Name, member.IsLearner, member.Id == leader),
+        ];
     }
 
     public static IEnumerable<string> Describe(ObservedVoters? voters) =>

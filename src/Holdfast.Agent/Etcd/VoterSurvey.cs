@@ -84,6 +84,7 @@ internal sealed class VoterSurvey(LocalNode local, TimeProvider time) : IDisposa
 
     private async Task<ObservedVoters?> SurveyAsync(List<IntendedVoter> voters, CancellationToken cancellationToken)
     {
+        var view = local.Feed.Current!.View;
         var answers = await Task.WhenAll(
             voters.Select(async voter => (Voter: voter, Status: await StatusOfAsync(voter, cancellationToken)))
         );
@@ -92,11 +93,15 @@ internal sealed class VoterSurvey(LocalNode local, TimeProvider time) : IDisposa
         var sources = answers
             .Where(answer => answer.Status is { LeaderId: not 0 })
             .OrderByDescending(answer => answer.Status!.LeaderId == answer.Status.MemberId);
-        foreach (var (voter, _) in sources)
+        foreach (var (voter, status) in sources)
         {
             try
             {
-                return VoterRules.Judge(answers, await ClientOf(voter).MembersAsync(cancellationToken));
+                var members = await ClientOf(voter).MembersAsync(cancellationToken);
+                return VoterRules.Judge(answers, members) with
+                {
+                    Members = VoterRules.Identify(members, view, status!.LeaderId),
+                };
             }
             catch (HoldfastException)
             {

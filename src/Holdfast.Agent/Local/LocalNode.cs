@@ -18,6 +18,7 @@ namespace Holdfast.Agent.Local;
 /// </summary>
 internal sealed class LocalNode : IAsyncDisposable
 {
+    private static readonly Uri OwnEndpoint = new(EtcdAddress.ClientUrl("127.0.0.1"));
     private readonly CancellationTokenSource _ending = new();
     private readonly string _stateDirectory;
 
@@ -59,7 +60,11 @@ internal sealed class LocalNode : IAsyncDisposable
 
     public ConsoleCertificates ConsoleCertificates { get; }
 
-    public EtcdOptions? EtcdOptions { get; }
+    /// <summary>Gets how the present voters are reached; null without etcd.</summary>
+    public EtcdOptions? EtcdOptions { get; private set; }
+
+    /// <summary>Gets how this node's own member is reached, and no other; null without etcd.</summary>
+    public EtcdOptions? OwnMemberOptions => EtcdOptions is { } all ? all with { Endpoints = [OwnEndpoint] } : null;
 
     public IClusterStore Store { get; }
 
@@ -112,7 +117,12 @@ internal sealed class LocalNode : IAsyncDisposable
     /// <summary>Reaches the store through these voters from now on.</summary>
     public void UseVoters(IEnumerable<string> voters)
     {
-        if (Store is EtcdClusterStore etcd) etcd.UseEndpoints(Endpoints(Identity, voters));
+        lock (_ending)
+        {
+            if (Store is not EtcdClusterStore etcd) return;
+            EtcdOptions = EtcdOptions! with { Endpoints = Endpoints(Identity, voters) };
+            etcd.UseEndpoints(EtcdOptions.Endpoints);
+        }
     }
 
     /// <inheritdoc/>
@@ -130,11 +140,14 @@ internal sealed class LocalNode : IAsyncDisposable
         }
     }
 
-    private static ImmutableArray<Uri> Endpoints(NodeIdentity identity, IEnumerable<string> voters)
-    {
-        var others = voters.Where(address => !identity.Voter || address != identity.Address).Select(address => new Uri(EtcdAddress.ClientUrl(address)));
-        return identity.Voter ? [new Uri(EtcdAddress.ClientUrl("127.0.0.1")), .. others] : [.. others];
-    }
+    // The own member is used only while it is among the voters: a learner looks healthy, but refuses every commit.
+    private static ImmutableArray<Uri> Endpoints(NodeIdentity identity, IEnumerable<string> voters) =>
+    [
+        .. from address in voters
+        let isOwn = identity.Voter && address == identity.Address
+        orderby isOwn descending
+        select isOwn ? OwnEndpoint : new Uri(EtcdAddress.ClientUrl(address)),
+    ];
 
     /// <summary>The agent that controls sees it too, unless it dies before: then this is the only one that knows.</summary>
     private void Doubt(string reason)

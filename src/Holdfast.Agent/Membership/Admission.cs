@@ -12,6 +12,7 @@ using Holdfast.Cluster.Fencing;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Syncs;
+using Holdfast.Cluster.Voting;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.ReplicatedDisks;
 using Holdfast.Store;
@@ -21,11 +22,10 @@ using Holdfast.Store.Registry;
 namespace Holdfast.Agent.Membership;
 
 /// <summary>The cluster's side of joining and leaving: tokens, certificates, members of etcd.</summary>
-internal sealed class Admission(LocalNode local, LocalMember etcdMember, ClusterOperations operations, ClusterKeyKeeper clusterKeys, EventJournal journal, TimeProvider time)
+internal sealed class Admission(
+    LocalNode local, LocalMember etcdMember, ClusterOperations operations, ClusterKeyKeeper clusterKeys,
+    NodeRemoval removal, EventJournal journal, TimeProvider time)
 {
-    /// <summary>How many members vote; witnesses always do.</summary>
-    public const int Voters = 3;
-
     /// <summary>Makes a token that one node can join with, once.</summary>
     public async Task<TokenResponse> IssueTokenAsync(TimeSpan lifetime, CancellationToken cancellationToken)
     {
@@ -75,7 +75,9 @@ internal sealed class Admission(LocalNode local, LocalMember etcdMember, Cluster
             throw new HoldfastException(ErrorKind.Conflict, "node.no-votes", "This cluster uses a database as its store, so it has no voters and needs no witness.", "Omit --witness to join as a member.");
         if (request is { Witness: true, Client: true })
             throw new HoldfastException(ErrorKind.Invalid, "join.request-invalid", $"Node {node} cannot be both a witness and a client.", "Join it with --witness or with --client.");
-        var votes = !shared && !request.Client && (request.Witness || voters.Count < Voters);
+        // etcd allows one learner. During another change the node joins without a vote, and may be chosen later.
+        var votes = !shared && !request.Client && others.All(other => other.VoteOffer is null)
+            && (request.Witness || voters.Count < VoterRoster.Minimum);
         if (votes) EtcdPrerequisites.Require(node.Value, request.EtcdObstacle); // Before the token is used up.
         var mismatch = EtcdVersions.FindProblem(node.Value, EtcdVersions.Parse(request.EtcdVersion), etcdVersion);
         if (votes && mismatch is not null) throw mismatch;
@@ -144,7 +146,8 @@ internal sealed class Admission(LocalNode local, LocalMember etcdMember, Cluster
     {
         // A member that does not vote answers nothing itself.
         var others = local.Identity.Voters.Where(address => address != local.Identity.Address).ToList();
-        if (etcdMember.Supervisor is null || others.Count == 0) return;
+        var isRecorded = local.Identity.Voters.Contains(local.Identity.Address); // Otherwise LocalVote promotes it.
+        if (etcdMember.Supervisor is null || others.Count == 0 || !isRecorded) return;
         using var etcd = new EtcdCluster(LocalNode.OptionsFor(local.Identity with { Voter = false }, RequireKeys(), others));
         while (true)
         {
@@ -166,7 +169,8 @@ internal sealed class Admission(LocalNode local, LocalMember etcdMember, Cluster
     /// Puts a node out of the cluster: condemned first, so that its roles end before anybody else may start them; then its vote
     /// and its right to speak are taken (leases rule 5).
     /// </summary>
-    public Task<string> EvictAsync(NodeName node, CancellationToken cancellationToken) => PutOutAsync(node, RevokeAsync, "", cancellationToken);
+    public Task<string> EvictAsync(NodeName node, CancellationToken cancellationToken) =>
+        PutOutAsync(node, RevokeAsync, isUrgent: false, "", cancellationToken);
 
     /// <summary>
     /// Evicts a node that is no longer trusted: in the same commit the cluster key is rotated, so that what it copied opens no secret that is in
@@ -183,26 +187,20 @@ internal sealed class Admission(LocalNode local, LocalMember etcdMember, Cluster
                 var (keyUnchanged, keyWrites) = await clusterKeys.RotateAsync(node, stop);
                 return ([.. unchanged, .. keyUnchanged], [.. writes, .. keyWrites]);
             },
+            isUrgent: true,
             " The cluster key was rotated. If the certificate authority's key may have been copied, also run: holdfast cluster authority replace", cancellationToken);
     }
 
-    private async Task<string> PutOutAsync(NodeName node, Func<NodeRecord, CancellationToken, Task<(StoreCondition[] Unchanged, StoreWrite[] Writes)>> revoke, string more, CancellationToken cancellationToken)
+    private async Task<string> PutOutAsync(
+        NodeName node, Revocation revoke, bool isUrgent, string more, CancellationToken cancellationToken)
     {
-        var record = operations.FindNode(node).Value;
+        var voted = operations.FindNode(node).Value.Voter;
         if (node == local.Name) throw new HoldfastException(ErrorKind.Conflict, "node.self", $"Node {node} cannot evict itself.", "Run the command on another node.");
-        await operations.CondemnAsync(node, revoke, cancellationToken);
-        if (record.Voter && local.EtcdOptions is { } options)
+        if (local.EtcdOptions is null) await operations.CondemnAsync(node, revoke.Invoke, cancellationToken);
+        else if (!await removal.RemoveAsync(node, revoke, isUrgent, cancellationToken))
         {
-            try
-            {
-                using var etcd = new EtcdCluster(options);
-                var member = await FindMemberAsync(etcd, record.Address, cancellationToken);
-                if (member is not null) await etcd.RemoveMemberAsync(member.Id, cancellationToken);
-            }
-            catch (StoreUnavailableException)
-            {
-                // It is out all the same, and its member follows (EvictionKeeper).
-            }
+            if (isUrgent) throw StillVotes(node);
+            more = $" Its etcd member is not removed yet, so keep it running for now.{more}";
         }
 
         if (operations.Situation().View.SyncsWith(endpoint => endpoint.Node == node) is { Count: > 0 } syncs) more = $" Remove its endpoints from these syncs: {string.Join(", ", syncs)}.{more}";
@@ -214,6 +212,8 @@ internal sealed class Admission(LocalNode local, LocalMember etcdMember, Cluster
             .Select(role => role.Value.Name);
         if (string.Join(", ", naming) is { Length: > 0 } names)
             more = $" Remove it from these roles and jobs, or from their policies: {names}.{more}";
+        if (voted)
+            more = $" Voters: {string.Join(", ", new VoterRoster(view).Voters.Select(voter => voter.Name))}.{more}";
         return $"Node {node} is evicted; its roles fail over when its lease expires.{more}";
     }
 
@@ -280,15 +280,19 @@ internal sealed class Admission(LocalNode local, LocalMember etcdMember, Cluster
         return keys.OpenAuthority(clusterKey, secret.Value);
     }
 
-    /// <summary>Adds a learner, after whatever an earlier attempt for the same address left, and returns etcd's initial cluster for it.</summary>
     private async Task<string> AnnounceMemberAsync(NodeName node, string address, CancellationToken cancellationToken)
     {
         using var etcd = new EtcdCluster(local.EtcdOptions!);
-        var url = new Uri(EtcdAddress.PeerUrl(address));
-        foreach (var stale in (await etcd.MembersAsync(cancellationToken)).Where(member => member.PeerAddresses.Contains(url))) await etcd.RemoveMemberAsync(stale.Id, cancellationToken);
-        var (added, all) = await etcd.AddLearnerAsync(url, cancellationToken);
-        return string.Join(',', all.SelectMany(member => member.PeerAddresses.Select(peer => $"{(member.Id == added.Id ? node.Value : member.Name)}={peer.GetLeftPart(UriPartial.Authority)}")));
+        return await EtcdMembers.AnnounceAsync(etcd, node, address, cancellationToken);
     }
+
+    private static HoldfastException StillVotes(NodeName node) => new(
+        ErrorKind.Conflict,
+        "node.revoked-still-votes",
+        $"Node {node} is revoked, and the cluster key was rotated. But its etcd member could not be removed without "
+            + "losing quorum, so that machine can still read and change the cluster store.",
+        "Bring the other voters back online, or join a node; the member is then removed automatically. "
+            + $"Otherwise disconnect {node}, and run 'holdfast cluster recover' on a voter.");
 
     private static async Task RequireCommittedAsync(Task<CommitOutcome> commit)
     {

@@ -169,6 +169,7 @@ internal sealed class ClusterFounding(AgentOptions options, ILeash leash, EventJ
     private static async Task WriteFirstRecordsAsync(IClusterStore store, NodeIdentity identity, NodeName node, X509Certificate2? certificate, IEnumerable<StoreWrite> trust, CancellationToken cancellationToken)
     {
         var settings = new ClusterSettings { Id = identity.ClusterId, Name = identity.ClusterName, Profile = identity.Profile, Generation = 1, Format = RecordFormat.Newest, RetryFailedRoles = true };
+        settings = settings with { Voters = Cluster.Voting.VoterPolicy.Default };
         List<StoreWrite> writes =
         [
             new(RegistryKeys.Settings, RegistryJson.Encode(settings, RegistryJson.Default.ClusterSettings)),

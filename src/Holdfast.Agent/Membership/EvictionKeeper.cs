@@ -22,14 +22,10 @@ internal sealed class EvictionKeeper(LocalNode local, LocalMember etcdMember, Ev
     private static readonly TimeSpan CutLimit = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(500);
 
-    // Who evicts takes the member out. If it cannot any more, the voters do, one after the other: of two that ask etcd for the
-    // same at once, one may never be answered.
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
-
     /// <summary>Follows the records of the nodes until cancelled.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        var (done, begun, since) = (-1L, -1L, 0L);
+        var done = -1L;
         while (!cancellationToken.IsCancellationRequested)
         {
             var state = local.Feed.Current;
@@ -41,10 +37,9 @@ internal sealed class EvictionKeeper(LocalNode local, LocalMember etcdMember, Ev
                 continue;
             }
 
-            if (revision != begun) (begun, since) = (revision, time.GetTimestamp());
             try
             {
-                if (await AreOutAsync(options, time.GetElapsedTime(since), cancellationToken))
+                if (await AreOutAsync(options, cancellationToken))
                 {
                     if (await local.Registry.FindAsync(RegistryKeys.Revoked, RegistryJson.Default.RevocationRecord, cancellationToken) is { } revoked && keys.InstallRevocations(revoked.Value.List)) await CutAsync(cancellationToken);
                     done = revision;
@@ -71,7 +66,7 @@ internal sealed class EvictionKeeper(LocalNode local, LocalMember etcdMember, Ev
             journal.Add("etcd.connections-left", $"Could not close existing cluster store connections on node {local.Name} after a certificate was revoked (ss --kill{(cut is null ? " is not installed or timed out" : $" exited with {cut.ExitCode}")}). The revoked node may still be connected: restart this node's agent and leash.");
     }
 
-    private async Task<bool> AreOutAsync(EtcdOptions options, TimeSpan waited, CancellationToken cancellationToken)
+    private async Task<bool> AreOutAsync(EtcdOptions options, CancellationToken cancellationToken)
     {
         if (local.Feed.Current?.View.Nodes.Values.All(node => node.Value.Intent != NodeIntent.Evicted) == true) return true;
         using var etcd = new EtcdCluster(options);
@@ -79,14 +74,7 @@ internal sealed class EvictionKeeper(LocalNode local, LocalMember etcdMember, Ev
         await local.Feed.RefreshAsync(cancellationToken); // After the members: one that joins again has its record before its member.
         if (local.Feed.Current is not { } state) return false;
         var gone = PeerUrls(state.View, node => node.Intent == NodeIntent.Evicted).Except(PeerUrls(state.View, node => node.Intent != NodeIntent.Evicted)).ToList();
-        var left = members.Where(member => member.PeerAddresses.Any(gone.Contains)).ToList();
-        var turn = 1 + state.View.Nodes.Values.Count(node => node.Value is { Voter: true, Intent: not NodeIntent.Evicted } && node.Value.Name.CompareTo(local.Name) < 0);
-        if (waited >= Patience * turn)
-        {
-            foreach (var member in left) await etcd.RemoveMemberAsync(member.Id, cancellationToken);
-        }
-
-        return left.Count == 0;
+        return !members.Any(member => member.PeerAddresses.Any(gone.Contains));
     }
 
     private static IEnumerable<Uri> PeerUrls(ClusterView view, Func<NodeRecord, bool> which) =>

@@ -3,6 +3,7 @@ using Holdfast.Agent.Local;
 using Holdfast.Agent.Operations;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Nodes;
+using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Trust;
 using Holdfast.Store.Etcd;
 
@@ -47,7 +48,7 @@ internal sealed class MemberTrust(LocalNode local, LocalMember etcdMember, Clust
         var others = operations.Situation().View.Nodes.Values.Select(node => node.Value).Where(node => node is { Voter: true, Intent: not NodeIntent.Evicted } && node.Name != local.Name).Select(node => node.Address).ToList();
         if (others.Count == 0) return; // The only one: its leases outlive its restart.
         var well = await CountAsync(others, cancellationToken);
-        if (well <= (others.Count + 1) / 2)
+        if (!new StoreQuorum(others.Count + 1, well).Holds)
             throw new HoldfastException(ErrorKind.Unavailable, "authority.quorum", $"The etcd member on {local.Name} was not restarted: only {well} of the {others.Count} other members respond{(well == 1 ? "s" : "")}, so quorum would be lost.", "Run 'holdfast doctor', fix the cause and run the command again. The cluster keeps running in the meantime.");
     }
 

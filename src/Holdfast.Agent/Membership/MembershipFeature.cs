@@ -7,6 +7,7 @@ using Holdfast.Agent.Operations;
 using Holdfast.Agent.Peers;
 using Holdfast.Agent.Trust;
 using Holdfast.Cluster.Nodes;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Agent.Membership;
 
@@ -15,6 +16,7 @@ internal sealed class MembershipFeature : IAgentFeature
 {
     private readonly NodeContext _node;
     private readonly LocalMember _member;
+    private readonly EtcdMembers _members;
     private readonly LeaseKeeper _keeper;
     private readonly ClusterOperations _operations;
     private readonly PeerFeature _peers;
@@ -32,7 +34,10 @@ internal sealed class MembershipFeature : IAgentFeature
         Secrets = new SealedSecrets(node.Local.RetryingRegistry, stop =>
             node.Local.Keys is null ? Task.FromResult((node.Local.SealingKey, 0L)) : ClusterKeys.CurrentAsync(stop)
         );
-        Admission = new Admission(node.Local, _member, _operations, ClusterKeys, node.Journal, node.Time);
+        _members = new EtcdMembers(node.Local, _member.Voters);
+        VoterChanges = new VoterChanges(node.Name, node.Feed, node.Registry.Store, _members, node.Journal);
+        var removal = new NodeRemoval(node.Name, _operations, VoterChanges, node.Time);
+        Admission = new Admission(node.Local, _member, _operations, ClusterKeys, removal, node.Journal, node.Time);
         Certificates = new CertificateKeeper(node.Local, _keeper, Admission, node.Journal, node.Time);
         Probe = new NodeProbe(node.Name, () => node.Local.Keys?.LoadClusterKey(), node.Time);
         MemberTrust = new MemberTrust(node.Local, _member, _operations);
@@ -47,6 +52,8 @@ internal sealed class MembershipFeature : IAgentFeature
     public ClusterKeyKeeper ClusterKeys { get; }
 
     public SealedSecrets Secrets { get; }
+
+    public VoterChanges VoterChanges { get; }
 
     public Admission Admission { get; }
 
@@ -70,6 +77,13 @@ internal sealed class MembershipFeature : IAgentFeature
             new AuthorityKeeper(local, _keeper, Certificates, MemberTrust, journal, time).RunAsync
         );
         loops.AddOnce(Admission.VoteAsync);
+        if (_member.Launcher is null)
+            return;
+        loops.Add("voter selection", new VoterReconciler(local.Name, local.Feed, VoterChanges, journal, time).RunAsync);
+        loops.Add(
+            "etcd membership",
+            new LocalVote(local, _node.Condition, _member, _members, VoterChanges, _operations, journal, time).RunAsync
+        );
     }
 
     public void MapEndpoints(NodeRoutes routes)
@@ -84,6 +98,15 @@ internal sealed class MembershipFeature : IAgentFeature
             _node.Journal
         ).Map(routes);
         new JoinEndpoints(_node.Feed, Admission, _node.Journal).Map(routes);
+        routes.Map(ClusterApi.SetVoters, (http, request) =>
+            _node.Local.EtcdOptions is not null
+                ? _operations.SetVotersAsync(request, http.RequestAborted)
+                : throw new HoldfastException(
+                    ErrorKind.Conflict,
+                    "node.no-votes",
+                    "This cluster does not use etcd as its store, so it has no voters."
+                )
+        );
     }
 
     /// <summary>A node drains itself at an orderly shutdown. Back, it may host roles again.</summary>

@@ -14,6 +14,7 @@ using Holdfast.Cluster.Settings;
 using Holdfast.Cluster.Syncs;
 using Holdfast.Cluster.Upgrades;
 using Holdfast.Cluster.Volumes;
+using Holdfast.Cluster.Voting;
 using Holdfast.Configuration;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Store;
@@ -365,6 +366,19 @@ internal sealed class ClusterOperations(NodeName self, ClusterRegistry registry,
         return message;
     }
 
+    /// <summary>Changes the number of voters, or when a failed one is replaced.</summary>
+    /// <exception cref="HoldfastException">Codes <c>voters.invalid</c>, <c>format.not-yet</c>.</exception>
+    public async Task<string> SetVotersAsync(VotersRequest request, CancellationToken cancellationToken)
+    {
+        VoterPolicy Next() => new VoterRoster(Situation().View).Policy.Change(request.Count, request.ReplaceAfterSeconds);
+        await UpdateSettingsAsync(settings => settings with { Voters = Next() }, cancellationToken);
+        var policy = Next();
+        var message = $"The number of voters is set to {(object?)policy.Count ?? "auto"}. "
+            + $"A spare replaces a voter that has been down for {Durations.Format(policy.ReplaceAfter)}.";
+        journal.Add("cluster.voters-set", message);
+        return message;
+    }
+
     /// <exception cref="HoldfastException">Code <c>format.not-yet</c>.</exception>
     public Task RecordForkAsync(RecoveryFork fork, CancellationToken cancellationToken) =>
         UpdateSettingsAsync(settings => settings.WithForks([fork]), cancellationToken);
@@ -423,7 +437,7 @@ internal sealed class ClusterOperations(NodeName self, ClusterRegistry registry,
             var lease = await registry.FindAsync(RegistryKeys.Lease(node), RegistryJson.Default.LeaseRecord, cancellationToken);
             var (unchanged, revoking) = await revoke(record.Value, cancellationToken);
             List<StoreCondition> conditions = [new(RegistryKeys.Node(node), record.Revision), new(RegistryKeys.Lease(node), lease?.Revision ?? 0), .. unchanged];
-            List<StoreWrite> writes = [new(RegistryKeys.Node(node), RegistryJson.Encode(record.Value with { Intent = NodeIntent.Evicted, Voter = false, CertificateFingerprint = "", FormerFingerprint = null, FormerSerial = null }, RegistryJson.Default.NodeRecord)), new(RegistryKeys.Scheduler(node), null), .. revoking]; // One of that name that joins later begins with a scheduler that runs.
+            List<StoreWrite> writes = [new(RegistryKeys.Node(node), RegistryJson.Encode(record.Value with { Intent = NodeIntent.Evicted, Voter = false, VoteOffer = null, CertificateFingerprint = "", FormerFingerprint = null, FormerSerial = null }, RegistryJson.Default.NodeRecord)), new(RegistryKeys.Scheduler(node), null), .. revoking]; // One of that name that joins later begins with a scheduler that runs.
             if (lease is { Value.State: LeaseState.Live } live) writes.Add(new(RegistryKeys.Lease(node), RegistryJson.Encode(live.Value with { State = LeaseState.Closing }, RegistryJson.Default.LeaseRecord)));
             if (await TryAsync(await registry.Store.CommitAsync(new([.. conditions], [.. writes]), cancellationToken), cancellationToken)) return;
         }

@@ -29,6 +29,7 @@ internal static class NodeSettingsReading
             "power" => settings with { Power = Text(item) },
             "powerPassword" => settings with { PowerPassword = Text(item) },
             "secondAddress" => settings with { SecondAddress = Text(item)?.ToLowerInvariant() },
+            "vote" => settings with { Vote = Text(item) },
             "revision" => settings with { Revision = Text(item) },
             _ => Unknown(settings, item.Name),
         });

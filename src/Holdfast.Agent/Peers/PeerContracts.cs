@@ -30,7 +30,10 @@ internal sealed record PeerPromoteRequest(string Node);
 /// <param name="Quorate">Whether the store answers this node.</param>
 /// <param name="Member">Whether the named node is part of the cluster.</param>
 /// <param name="CopyMark">The last mark that this node has seen of the named one's copy of the store; 0 for none.</param>
-internal sealed record PeerStanding(string ClusterId, int Generation, string? StoreId, bool Quorate, bool Member, long CopyMark = 0);
+/// <param name="Voters">The voters' addresses, for a member only; null from an earlier release.</param>
+internal sealed record PeerStanding(
+    string ClusterId, int Generation, string? StoreId, bool Quorate, bool Member, long CopyMark = 0,
+    string[]? Voters = null);
 
 /// <summary>POST /v1/peer/rejoin: the node that asks has lost its copy of the store, and its member of etcd shall begin anew. Answered with what that member is started with.</summary>
 internal sealed record PeerRejoinResponse(string EtcdInitialCluster, string[] Voters);

@@ -9,7 +9,7 @@ using Holdfast.Store.Registry;
 
 namespace Holdfast.Agent.Recovery;
 
-/// <summary>A configuration backup that takes the place of this voter's copy of the store in a recovery.</summary>
+/// <summary>A configuration backup that takes the place of this node's copy of the store in a recovery.</summary>
 internal sealed class BackupSource
 {
     private readonly NodeKeys _keys;
@@ -42,8 +42,8 @@ internal sealed class BackupSource
     )
     {
         var backup = BackupFile.Read(file);
-        if (local is not { Identity: { Store: StoreKind.Etcd, Voter: true } identity, Keys: { } keys })
-            throw Unusable($"node {local.Name} is not an etcd voter", "Run the command on a voter.");
+        if (local is not { Identity: { Store: StoreKind.Etcd, Client: false } identity, Keys: { } keys })
+            throw Unusable($"node {local.Name} is not a member of a cluster on etcd", "Run the command on a member.");
         if (backup.Cluster.Id != identity.ClusterId)
             throw Unusable("it is of another cluster", "Use 'holdfast cluster restore' in a new cluster.");
         var records = new StoreView(
@@ -56,9 +56,9 @@ internal sealed class BackupSource
             )
         );
         var nodes = ViewBuilder.From(records).Nodes;
-        var node = nodes.GetValueOrDefault(local.Name).Value;
-        if (node is not { Voter: true, Intent: not NodeIntent.Evicted } || node.Address != identity.Address)
-            throw Unusable($"it has no voter {local.Name} at {identity.Address}", "Use another backup or node.");
+        var node = nodes.GetValueOrDefault(local.Name).Value ?? JoinedSince(local);
+        if (node.Intent == NodeIntent.Evicted || node.Kind == NodeKind.Client || node.Address != identity.Address)
+            throw Unusable($"it has no member {local.Name} at {identity.Address}", "Use another backup or node.");
         var others = nodes.Keys.Where(name => name != local.Name).Select(name => name.Value);
         if (replacements?.Keys.Except(others).FirstOrDefault() is { } unknown)
             throw Unusable($"it has no other node {unknown} to replace", "Correct the file of --replacements.");
@@ -94,6 +94,9 @@ internal sealed class BackupSource
         using var certificate = _authority.Sign(_keys.Request(_node.Name), _node.Name, _node.Address, now);
         var record = _node with
         {
+            Voter = true,
+            VoteOffer = null,
+            VoteProblem = null,
             CertificateFingerprint = certificate.GetCertHashString(HashAlgorithmName.SHA256),
             CertificateSerial = certificate.SerialNumber,
             FormerFingerprint = null,
@@ -117,6 +120,18 @@ internal sealed class BackupSource
             ClusterKey
         );
     }
+
+    private static NodeRecord JoinedSince(LocalNode local) =>
+        new()
+        {
+            Name = local.Name,
+            Kind = local.Feed.Current?.View.Nodes.GetValueOrDefault(local.Name).Value?.Kind ?? NodeKind.Member,
+            Voter = true,
+            Address = local.Identity.Address,
+            ApiPort = local.Identity.ApiPort,
+            Intent = NodeIntent.Active,
+            CertificateFingerprint = "",
+        };
 
     private static HoldfastException Unusable(string cause, string hint) =>
         new(ErrorKind.Conflict, "recover.backup-unusable", $"The backup cannot be used: {cause}.", hint);

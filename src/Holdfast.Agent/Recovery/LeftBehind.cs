@@ -33,7 +33,8 @@ internal sealed partial class LeftBehind(LocalNode local, NodeCondition conditio
         var mark = state is null ? etcdMember.Mark?.SeenOf(asking) : member && state.View.Leases.TryGetValue(new NodeName(asking), out var lease) ? lease.Value.CopyMark : null;
         // A replacement may have joined under the name of the machine that asks.
         var isSameMachine = Gate.NodeOf(state?.View, certificate)?.Value == asking;
-        return new(local.Identity.ClusterId, generation, store, state is not null && local.Feed.Trouble is null, member && isSameMachine, mark ?? 0);
+        return new(local.Identity.ClusterId, generation, store, state is not null && local.Feed.Trouble is null, member && isSameMachine, mark ?? 0,
+            member && isSameMachine ? local.Identity.Voters : null);
     }
 
     /// <summary>Whether an answer shows that the cluster began anew without this node. The same store in a later generation does not: this node reads it too, only later.</summary>
@@ -83,17 +84,28 @@ internal sealed partial class LeftBehind(LocalNode local, NodeCondition conditio
     /// <returns>What was answered.</returns>
     public async Task<IReadOnlyList<(string Address, PeerStanding Standing)>> LookAsync(TimeSpan limit, CancellationToken cancellationToken)
     {
-        var (generation, store) = Known();
         var heard = await AskAsync(limit, cancellationToken);
         Hear(heard);
         foreach (var (address, standing) in heard.Answers)
         {
-            if (!Shows(standing, local.Identity.ClusterId, generation, store)) continue;
-            await LeaveAsync($"Cluster {local.Identity.ClusterName} was recovered without this node: {address} is at generation {standing.Generation}, but this node's data is from generation {generation}.", cancellationToken);
-            break;
+            if (await LeaveIfShownAsync(address, standing, cancellationToken)) break;
         }
 
         return heard.Answers;
+    }
+
+    /// <summary>Leaves if the answer shows that this voter's member belongs to a store that was replaced.</summary>
+    public async Task<bool> LeaveIfShownAsync(string address, PeerStanding answer, CancellationToken cancellationToken)
+    {
+        // The new store may list this node without a vote: it was filled from records older than that vote.
+        var (generation, store) = Known();
+        if (!Shows(store is null ? answer : answer with { Member = false }, local.Identity.ClusterId, generation, store))
+            return false;
+        await LeaveAsync(
+            $"Cluster {local.Identity.ClusterName} was recovered without this node: {address} is at generation "
+                + $"{answer.Generation}, but this node's data is from generation {generation}.",
+            cancellationToken);
+        return true;
     }
 
     /// <summary>Ends this node's part in a store that the cluster has left: its vote, and its incarnation.</summary>
@@ -129,7 +141,7 @@ internal sealed partial class LeftBehind(LocalNode local, NodeCondition conditio
         if (heard.ReplacedAt is not null || heard.Answers.Count > 0) condition.LockedOut = Explain(heard.ReplacedAt);
     }
 
-    private Task<PeerStanding?> AskOneAsync(HttpClient http, string address, TimeSpan limit, CancellationToken cancellationToken)
+    public Task<PeerStanding?> AskOneAsync(HttpClient http, string address, TimeSpan limit, CancellationToken cancellationToken)
     {
         var uri = new UriBuilder("https", address, local.Identity.ApiPort, "v1/peer/standing") { Query = $"node={Uri.EscapeDataString(local.Name.Value)}" }.Uri;
         return PeerClient.TryGetAsync(http, uri, PeerJson.Default.PeerStanding, limit, cancellationToken);

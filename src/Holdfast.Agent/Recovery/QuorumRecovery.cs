@@ -36,8 +36,11 @@ internal sealed class QuorumRecovery(LocalNode local, LocalMember etcdMember, Le
     public async Task<string> RecoverAsync(Func<string, Task> tell, CancellationToken cancellationToken, BackupSource? backup = null)
     {
         if (local is { Identity.Store: StoreKind.Postgres, Keys: { } trusted }) return await RecoverDatabaseAsync(new PostgresOptions { Address = PostgresAddress.Parse(trusted.LoadStoreAddress()) }, tell, cancellationToken);
-        if (etcdMember.Supervisor is not { } etcd || local.Keys is not { } keys)
-            throw new HoldfastException(ErrorKind.Conflict, "recover.no-member", $"Node {local.Name} has no copy of the store.", $"Run this on a voter: {string.Join(", ", local.Identity.Voters)}.");
+        if ((backup is null ? etcdMember.Supervisor : etcdMember.Launcher) is not { } etcd || local.Keys is not { } keys)
+            throw new HoldfastException(ErrorKind.Conflict, "recover.no-member", $"Node {local.Name} has no copy of the store.", $"Run this on a voter: {string.Join(", ", local.Identity.Voters)}."
+                + " If none is left, use 'holdfast cluster recover --from BACKUP' on a member.");
+        if (etcdMember.Supervisor is null)
+            EtcdPrerequisites.Require(local.Name.Value, EtcdPrerequisites.Find(local.Identity.Address));
         await RequireLostAsync(cancellationToken, emptyIsLost: backup is not null);
         await tell($"the store did not respond for {SilentFor.TotalSeconds:0} s");
         await EndIncarnationAsync(cancellationToken);
@@ -58,7 +61,8 @@ internal sealed class QuorumRecovery(LocalNode local, LocalMember etcdMember, Le
             if (local.Feed.Current is null) await SurvivorCheck.RequireNoneAsync(probe, view, cancellationToken); // Only now are the second addresses known.
 
             var lost = view.Nodes.Values.Select(node => node.Value)
-                .Where(node => node.Voter || backup?.Replacements.ContainsKey(node.Name.Value) == true)
+                .Where(node => node.Voter || local.Identity.Voters.Contains(node.Address) // The records may be older.
+                    || backup?.Replacements.ContainsKey(node.Name.Value) == true)
                 .Where(node => node.Intent != NodeIntent.Evicted && node.Name != local.Name).ToList();
             var generation = Generations.Fresh(Math.Max(settings.Generation, local.Identity.Generation), time.GetUtcNow());
             var renewal = backup?.Renew(time.GetUtcNow());
@@ -66,7 +70,8 @@ internal sealed class QuorumRecovery(LocalNode local, LocalMember etcdMember, Le
             var rebirth = new StoreRebirth(local.Name, generation)
             {
                 Lost = [.. lost.Select(node => node.Name)],
-                Replaced = ImmutableDictionary<string, ReadOnlyMemory<byte>>.Empty.Add(RegistryKeys.Revoked, RegistryJson.Encode(revoked, RegistryJson.Default.RevocationRecord)).AddRange(renewal?.Records ?? []),
+                Replaced = ImmutableDictionary<string, ReadOnlyMemory<byte>>.Empty.Add(RegistryKeys.Revoked, RegistryJson.Encode(revoked, RegistryJson.Default.RevocationRecord))
+                    .AddRange(renewal?.Records ?? [AsVoter(view.Nodes[local.Name].Value)]),
             };
 
             var identity = FreshEtcd.IdentityOf(local.Identity, generation);
@@ -185,6 +190,11 @@ internal sealed class QuorumRecovery(LocalNode local, LocalMember etcdMember, Le
         var authority = keys.OpenAuthority(clusterKey, RegistryJson.Decode(old.Records[RegistryKeys.AuthorityKey].Value, RegistryJson.Default.SealedSecret));
         return authority.Revoke(before, serials, time.GetUtcNow());
     }
+
+    // The copy may be from the moment in which this node gained or lost its vote.
+    private static KeyValuePair<string, ReadOnlyMemory<byte>> AsVoter(NodeRecord node) => new(
+        RegistryKeys.Node(node.Name),
+        RegistryJson.Encode(node with { Voter = true, VoteOffer = null }, RegistryJson.Default.NodeRecord));
 
     private static void Copy(string from, string to)
     {

@@ -22,8 +22,12 @@ internal sealed class QuorumRecoveryFeature : IAgentFeature, IDisposable
     private readonly Action _endAgent;
     private readonly LeftBehind _leftBehind;
     private readonly MemberStart? _memberStart;
+    private readonly LocalMember _member;
+    private readonly MemberRepair _repair;
+    private readonly StoreSearch _search;
     private readonly QuorumRecovery _recovery;
     private readonly StoreMove _move;
+    private CancellationTokenSource? _starting;
 
     public QuorumRecoveryFeature(
         NodeContext node,
@@ -44,6 +48,9 @@ internal sealed class QuorumRecoveryFeature : IAgentFeature, IDisposable
             time,
             node.Logger<LeftBehind>()
         );
+        _member = etcd.Member;
+        _repair = new MemberRepair(node, etcd.Member, membership.VoterChanges);
+        _search = new StoreSearch(node, _leftBehind);
         _recovery = new QuorumRecovery(
             local,
             etcd.Member,
@@ -71,12 +78,28 @@ internal sealed class QuorumRecoveryFeature : IAgentFeature, IDisposable
     }
 
     /// <summary>Starts this voter's etcd member, now or as soon as its copy of the store is proven current.</summary>
-    public Task StartMemberAsync(CancellationToken cancellationToken) =>
-        _memberStart?.BeginAsync(cancellationToken) ?? Task.CompletedTask;
+    public async Task StartMemberAsync(CancellationToken cancellationToken)
+    {
+        if (_member.Supervisor is not { } etcd)
+            return;
+        if (_node.Condition.LeftBehind is null && !await etcd.IsRunningAsync(cancellationToken))
+            await _search.LookOnceAsync(cancellationToken);
+
+        // A node that has lost its vote while it was away stops waiting for that proof.
+        _starting = CancellationTokenSource.CreateLinkedTokenSource(_member.Tenure, cancellationToken);
+        await _memberStart!.BeginAsync(_starting.Token);
+    }
 
     public void AddLoops(NodeLoops loops)
     {
         loops.Add("membership check", _leftBehind.RunAsync);
+        if (_node.Local.EtcdOptions is not null)
+        {
+            loops.Add("peer list update", _search.FollowPeersAsync);
+            loops.Add("store search", _search.RunAsync);
+            loops.Add("etcd damage check", stop => _member.WhileMemberAsync(_repair.RunAsync, stop));
+        }
+
         if (
             _node.Local is { Identity.Client: false, Store: PostgresClusterStore store, Keys: { } keys }
             && PostgresAddress.Parse(keys.LoadStoreAddress()) is { IsFenced: true } address
@@ -112,7 +135,11 @@ internal sealed class QuorumRecoveryFeature : IAgentFeature, IDisposable
         );
     }
 
-    public void Dispose() => _exclusive.Dispose();
+    public void Dispose()
+    {
+        _exclusive.Dispose();
+        _starting?.Dispose();
+    }
 
     private async Task<string> RecoverAsync(
         HttpContext http,

@@ -11,6 +11,7 @@ using Holdfast.Cluster.Replication;
 using Holdfast.Cluster.Roles;
 using Holdfast.Cluster.Syncs;
 using Holdfast.Cluster.Volumes;
+using Holdfast.Cluster.Voting;
 using Holdfast.Configuration;
 using Holdfast.Contracts.Databases;
 using Holdfast.Contracts.Formatting;
@@ -38,7 +39,6 @@ internal sealed partial class StatusReport
     private IEnumerable<ClusterWarning> Warnings(
         ClusterView view,
         Observations seen,
-        List<NodeStatus> voters,
         ObservedVoters? observed,
         IEnumerable<ReplicatedDatabase> databases,
         IEnumerable<ClusterVolume> volumes
@@ -82,18 +82,8 @@ internal sealed partial class StatusReport
             );
         foreach (var problem in VoterRules.Describe(observed))
             yield return new($"{problem} {VoterRules.Hint}");
-        var down = voters.Where(node => node.State != "up").Select(node => node.Name).ToList();
-        if (down.Count > 0 && voters.Count - down.Count == (voters.Count / 2) + 1)
-            yield return new(
-                $"{string.Join(", ", down)} {(down.Count == 1 ? "is" : "are")} down: "
-                    + "the cluster loses quorum if one more voter fails. "
-                    + $"Bring {(down.Count == 1 ? "it" : "them")} back online."
-            );
-        if (voters.Count == 2)
-            yield return new(
-                "The cluster has two voters and loses quorum if either fails. "
-                    + "Add a third node or a witness ('holdfast node join --witness')."
-            );
+        foreach (var warning in VoterAdvice.Warnings(view with { ObservedVoters = observed }, seen.Wall))
+            yield return new(warning);
         if (view.Settings?.Maintenance is { } all && all.IsInEffect(seen.Wall))
             yield return new(
                 MaintenanceWarning("The cluster", all, "holdfast cluster maintenance --end"),

@@ -17,6 +17,7 @@ using Holdfast.Cluster.Replication;
 using Holdfast.Cluster.Roles;
 using Holdfast.Cluster.Syncs;
 using Holdfast.Cluster.Volumes;
+using Holdfast.Cluster.Voting;
 using Holdfast.Configuration;
 using Holdfast.Contracts.Databases;
 using Holdfast.Contracts.Nodes;
@@ -56,7 +57,7 @@ internal sealed partial class StatusReport(
         var quorate = local.Feed.Trouble is null && !leaseMode.IsFailsafe;
         var databases = Databases(view, seen);
         var volumes = view.Volumes().Select(role => Volume(view, seen, role)).ToList();
-        var warnings = Warnings(view, seen, voters, observed, databases.Values, volumes).ToList();
+        var warnings = Warnings(view, seen, observed, databases.Values, volumes).ToList();
         if (diskProblem is not null)
             warnings.Insert(0, new(diskProblem));
         return new ClusterStatus
@@ -70,6 +71,7 @@ internal sealed partial class StatusReport(
                 !quorate ? "no-quorum"
                 : voters.All(node => node.State == "up") && observed is not { Problems.IsEmpty: false } ? "ok"
                 : "degraded",
+            Quorum = local.EtcdOptions is null ? null : Quorum(view with { ObservedVoters = observed }, seen, quorate),
             Lease = leaseMode.Mode,
             Nodes = nodes,
             Roles = Roles(view, seen, databases),
@@ -129,6 +131,23 @@ internal sealed partial class StatusReport(
     /// <summary>The roles, except syncs.</summary>
     public IReadOnlyList<RoleSummary> Roles(ClusterView view, Observations seen) =>
         Roles(view, seen, Databases(view, seen));
+
+    private static QuorumStatus Quorum(ClusterView view, Observations seen, bool quorate)
+    {
+        var (quorum, roster) = (StoreQuorum.Of(view), new VoterRoster(view));
+
+        // Without quorum, the leases in the view say nothing about who works.
+        return new(
+            quorum.Voters,
+            quorate ? quorum.Left : 0,
+            quorate ? quorum.Spare : 0,
+            roster.Target(),
+            $"{(object?)roster.Policy.Count ?? "auto"}",
+            roster.Policy.ReplaceAfter.TotalSeconds,
+            [.. roster.Spares(seen.Wall).Where(_ => quorate).Select(node => node.Name.Value)],
+            quorate && quorum.Spare == 0 ? VoterAdvice.NextStep(view, seen.Wall) : null
+        );
+    }
 
     private IEnumerable<string> ProblemsOf(ClusterView view, NodeName node)
     {

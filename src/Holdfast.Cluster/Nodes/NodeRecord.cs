@@ -1,12 +1,13 @@
 using System.Collections.Immutable;
 using Holdfast.Cluster.Naming;
+using Holdfast.Cluster.Voting;
 
 namespace Holdfast.Cluster.Nodes;
 
 /// <summary>What a node is for.</summary>
 public enum NodeKind
 {
-    /// <summary>Hosts roles; the first three, five or seven also vote.</summary>
+    /// <summary>Hosts roles, and votes if <see cref="VoterPlanner"/> chooses it.</summary>
     Member,
 
     /// <summary>Votes only.</summary>
@@ -45,6 +46,14 @@ public sealed record NodeRecord
 
     /// <summary>Gets whether it runs a member of the store.</summary>
     public required bool Voter { get; init; }
+
+    /// <summary>Gets the offer that it is taking up; null unless it is becoming a voter.</summary>
+    [Upgrades.SinceFormat(VoterPolicy.SinceFormat)]
+    public VoteOffer? VoteOffer { get; init; }
+
+    /// <summary>Gets why it cannot become a voter, as a clause; null when nothing is known against it.</summary>
+    [Upgrades.SinceFormat(VoterPolicy.SinceFormat)]
+    public string? VoteProblem { get; init; }
 
     /// <summary>Gets the address other nodes reach it at, without a port.</summary>
     public required string Address { get; init; }
@@ -98,6 +107,7 @@ public sealed record NodeRecord
     /// <inheritdoc/>
     public bool Equals(NodeRecord? other) =>
         other is not null && Name == other.Name && Kind == other.Kind && Voter == other.Voter && Address == other.Address && ApiPort == other.ApiPort
+        && VoteOffer == other.VoteOffer && VoteProblem == other.VoteProblem
         && Intent == other.Intent && ShuttingDown == other.ShuttingDown && StoppingSince == other.StoppingSince && Losses.SequenceEqual(other.Losses) && Quarantine == other.Quarantine
         && CertificateFingerprint == other.CertificateFingerprint && CertificateSerial == other.CertificateSerial
         && FormerFingerprint == other.FormerFingerprint && FormerSerial == other.FormerSerial && PublicKey == other.PublicKey && Settings == other.Settings && PowerTrouble == other.PowerTrouble;

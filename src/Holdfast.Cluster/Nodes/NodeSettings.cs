@@ -5,6 +5,9 @@ namespace Holdfast.Cluster.Nodes;
 /// <summary>What an administrator set a node to, in its record. What is null is as of a node that nobody set anything of.</summary>
 public sealed record NodeSettings
 {
+    /// <summary>The value of <see cref="Vote"/> that excludes a node from voting.</summary>
+    public const string NeverVote = "never";
+
     /// <summary>Gets that nothing is set.</summary>
     public static NodeSettings None { get; } = new();
 
@@ -41,6 +44,10 @@ public sealed record NodeSettings
     /// <summary>Gets the node's IP address on a second network, which failsafe mode uses too. The default is none. Not for clients.</summary>
     [SinceFormat(2)]
     public string? SecondAddress { get; init; }
+
+    /// <summary>Gets <c>never</c> for a member that must not be chosen as a voter. By default it may be.</summary>
+    [SinceFormat(Voting.VoterPolicy.SinceFormat)]
+    public string? Vote { get; init; }
 
     /// <summary>Gets which state of the settings this is: a change that was made of another one is refused. Null for whatever is there; never in a node's record.</summary>
     public string? Revision { get; init; }

@@ -18,7 +18,8 @@ public static class NodeSettingsRules
 
     private static readonly ImmutableArray<string> OfEveryNode = ["description", "diskFreePercent", "memoryFreePercent", "storeMilliseconds"];
     private static readonly ImmutableArray<string> OfWorkers = ["description", "jobs", "bandwidth", "diskFreePercent", "memoryFreePercent", "storeMilliseconds"];
-    private static readonly ImmutableArray<string> OfMembers = [.. OfWorkers, "power", "powerPassword", "secondAddress"];
+    private static readonly ImmutableArray<string> OfMembers =
+        [.. OfWorkers, "power", "powerPassword", "secondAddress", "vote"];
 
     /// <summary>The names of what can be set of a node of some kind.</summary>
     public static ImmutableArray<string> NamesOf(NodeKind kind) => kind switch
@@ -54,6 +55,10 @@ public static class NodeSettingsRules
         if (kind != NodeKind.Member && settings.Power is not null) problems.Add(("power", "does not apply to a witness or client."));
         if (settings.SecondAddress is { } second && !IsHostAddress(second)) problems.Add(("secondAddress", "must be an IP address that other nodes can reach, without a prefix length or port, such as 10.1.0.7."));
         if (kind == NodeKind.Client && settings.SecondAddress is not null) problems.Add(("secondAddress", "does not apply to a client."));
+        if (settings.Vote is not (null or NodeSettings.NeverVote))
+            problems.Add(("vote", $"is '{settings.Vote}'; it must be never, or not set."));
+        if (kind != NodeKind.Member && settings.Vote is not null)
+            problems.Add(("vote", "does not apply to a witness or client."));
         if (kind == NodeKind.Witness)
         {
             foreach (var name in new[] { settings.Jobs is null ? null : "jobs", settings.Bandwidth is null ? null : "bandwidth" }.OfType<string>()) problems.Add((name, "does not apply to a witness, which runs no jobs."));
@@ -77,6 +82,7 @@ public static class NodeSettingsRules
         ("description", settings.Description), ("jobs", Text(settings.Jobs)), ("bandwidth", Size(settings.Bandwidth)),
         ("diskFreePercent", Text(settings.DiskFreePercent)), ("memoryFreePercent", Text(settings.MemoryFreePercent)), ("storeMilliseconds", Text(settings.StoreMilliseconds)),
         ("power", FenceSecrets.Mask(settings.Power)), ("powerPassword", settings.PowerPassword), ("secondAddress", settings.SecondAddress),
+        ("vote", settings.Vote),
     ];
 
     /// <summary>How many bytes a second a run may send that its job and its node limit: the smaller one counts.</summary>

@@ -11,4 +11,10 @@ public sealed record ObservedVoters(
     int Count,
     ImmutableSortedDictionary<NodeName, VoterProblem> Problems,
     Version? OldestVersion
-);
+)
+{
+    /// <summary>Gets etcd's member list, with its learners.</summary>
+    public ImmutableArray<ObservedMember> Members { get; init; } = [];
+
+    public ObservedMember? MemberOf(NodeName node) => Members.FirstOrDefault(member => member.Node == node);
+}

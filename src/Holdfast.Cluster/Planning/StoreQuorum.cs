@@ -21,6 +21,9 @@ public readonly record struct StoreQuorum(int Voters, int Left)
     /// <summary>Gets how many more voters may be lost before there is none.</summary>
     public int Spare => Math.Max(0, Left - (Voters / 2) - 1);
 
+    /// <summary>Gets whether a majority remains when a voter that is not among those left is removed.</summary>
+    public bool SurvivesRemoval => Voters > 1 && new StoreQuorum(Voters - 1, Left).Holds;
+
     /// <summary>The votes of a view, without those of some nodes. A node without a lease may still vote; it is not counted on.</summary>
     public static StoreQuorum Of(ClusterView view, params IReadOnlyCollection<NodeName> lost)
     {

@@ -1,6 +1,7 @@
 using System.Text.Json.Serialization;
 using Holdfast.Cluster.Roles;
 using Holdfast.Cluster.Upgrades;
+using Holdfast.Cluster.Voting;
 
 namespace Holdfast.Cluster.Settings;
 
@@ -46,6 +47,10 @@ public sealed record ClusterSettings
     [SinceFormat(RecoveryFork.SinceFormat)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<RecoveryFork>? Forks { get; init; }
+
+    /// <summary>Gets how many nodes vote; null in an upgraded cluster until its number is recorded.</summary>
+    [SinceFormat(VoterPolicy.SinceFormat)]
+    public VoterPolicy? Voters { get; init; }
 
     public ClusterSettings WithForks(IEnumerable<RecoveryFork> more) =>
         (Forks ?? []).UnionBy(more, fork => fork.At).OrderBy(fork => fork.At).ToList() is [_, ..] all

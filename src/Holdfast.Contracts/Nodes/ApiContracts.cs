@@ -76,6 +76,10 @@ public sealed record ClusterStatus
     /// <summary>Gets <c>ok</c>, <c>degraded</c> (a voter is down) or <c>no-quorum</c>.</summary>
     public required string Store { get; init; }
 
+    /// <summary>Gets the votes; null without etcd, and from an older build.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public QuorumStatus? Quorum { get; init; }
+
     /// <summary>Gets the state of the answering node's lease: <c>held</c>, <c>failsafe</c>, <c>suspended</c> or <c>none</c>; null from an older build.</summary>
     public string? Lease { get; init; }
     public required IReadOnlyList<NodeStatus> Nodes { get; init; }

@@ -48,6 +48,8 @@ namespace Holdfast.Contracts.Nodes;
 [JsonSerializable(typeof(MaintenanceRequest))]
 [JsonSerializable(typeof(WhatIfAnswer))]
 [JsonSerializable(typeof(RebootAnswer))]
+[JsonSerializable(typeof(VotersRequest))]
+[JsonSerializable(typeof(QuorumStatus))]
 [JsonSerializable(typeof(DoctorReport))]
 [JsonSerializable(typeof(RehearsalAnswer))]
 [JsonSerializable(typeof(IReadOnlyList<Finding>))]

@@ -26,6 +26,7 @@ public static class NodeSettingsEdit
             "memoryFreePercent" => settings with { MemoryFreePercent = Number(name, text?.TrimEnd('%')) },
             "storeMilliseconds" => settings with { StoreMilliseconds = Number(name, text) },
             "secondAddress" => settings with { SecondAddress = text },
+            "vote" => settings with { Vote = text },
             "power" => settings with { Power = text, PowerPassword = text is null ? null : settings.PowerPassword },
             "powerPassword" when text is not null and not Asked => throw new UsageException("setting", "A password on the command line is visible to every user of this machine.", $"Use powerPassword={Asked} to enter it at a prompt or on standard input."),
             "powerPassword" => settings with { PowerPassword = text is null ? null : password },

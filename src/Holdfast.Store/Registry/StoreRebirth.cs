@@ -71,11 +71,21 @@ public sealed record StoreRebirth(NodeName By, int Generation)
             return RegistryJson.Encode(RegistryJson.Decode(value, RegistryJson.Default.ClusterSettings) with { Generation = Generation }, RegistryJson.Default.ClusterSettings);
         if (key.StartsWith(RegistryKeys.Leases, StringComparison.Ordinal))
             return RegistryJson.Encode(Ended(RegistryJson.Decode(value, RegistryJson.Default.LeaseRecord)), RegistryJson.Default.LeaseRecord);
-        if (key.StartsWith(RegistryKeys.Nodes, StringComparison.Ordinal) && RegistryJson.Decode(value, RegistryJson.Default.NodeRecord) is var node && Lost.Contains(node.Name))
-            return RegistryJson.Encode(node with { Intent = NodeIntent.Evicted, Voter = false, CertificateFingerprint = "" }, RegistryJson.Default.NodeRecord);
+        if (key.StartsWith(RegistryKeys.Nodes, StringComparison.Ordinal))
+            return RebornNode(value);
         if (Lossless && key.StartsWith(RegistryKeys.Disks, StringComparison.Ordinal))
             return CarriedOverDisk(old, value);
         return Lossless && key.StartsWith(RegistryKeys.Replications, StringComparison.Ordinal) ? CarriedOver(old, value) : value;
+    }
+
+    // An offer to vote belongs to the old store.
+    private ReadOnlyMemory<byte> RebornNode(ReadOnlyMemory<byte> value)
+    {
+        var node = RegistryJson.Decode(value, RegistryJson.Default.NodeRecord);
+        var next = Lost.Contains(node.Name)
+            ? node with { Intent = NodeIntent.Evicted, Voter = false, VoteOffer = null, CertificateFingerprint = "" }
+            : node with { VoteOffer = null };
+        return next == node ? value : RegistryJson.Encode(next, RegistryJson.Default.NodeRecord);
     }
 
     // A replication record of an older generation proves nothing, but this one has missed no commit.

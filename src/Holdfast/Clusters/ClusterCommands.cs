@@ -17,6 +17,7 @@ internal static class ClusterCommands
         MaintenanceCommand.CreateForCluster(),
         TokenCommand.Create(),
         ProfileCommand.Create(),
+        VotersCommand.Create(),
         UpgradeCommands.ForCluster(),
         AuthorityCommands.Create(),
         CertificateCommands.Create(),

@@ -14,7 +14,8 @@ internal static class RecoverCommand
     public static Verb Create()
     {
         var yes = Confirmation.Option();
-        var from = Arguments.Text("--from", "Use this configuration backup instead, if no voter has an intact copy.", "FILE");
+        var from = Arguments.Text("--from", "Use this configuration backup instead, if no voter has an intact copy. "
+            + "This also works on a member that does not vote.", "FILE");
         var key = Arguments.Text("--cluster-key", "With --from: the backup's cluster.key, if it is not this node's.", "FILE");
         var replacements = Arguments.Text("--replacements", "With --from: lines of NODE TOKEN, which 'holdfast recover site' writes.", "FILE");
         replacements.Hidden = true;

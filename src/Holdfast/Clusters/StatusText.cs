@@ -15,6 +15,7 @@ internal static class StatusText
     {
         var palette = report.Palette;
         report.Line($"Cluster {palette.Bold(status.Name)}: store {palette.State(status.Store)}, profile {status.Profile}, reported by {status.AnsweredBy}");
+        if (status is { Quorum: { } quorum, Store: not "no-quorum" }) report.Line(VotersCommand.Summary(quorum));
         report.Line();
         var jobs = status.Roles.Where(IsJob).Select(role => role.Name).ToHashSet(StringComparer.Ordinal);
         NodeTable(status.Nodes, jobs).Write(report.Out, palette, report.Width);

@@ -1,5 +1,7 @@
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cluster.Naming;
+using Holdfast.Cluster.Planning;
+using Holdfast.Cluster.Voting;
 using Holdfast.Configuration;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Client;
@@ -42,13 +44,13 @@ internal static class NodePreviews
     }
 
     public static async Task<string[]> EvictAsync(NodeApiClient agent, string name, CancellationToken stop) =>
-        Evict(await agent.CallAsync(ClusterApi.Get, stop), name);
+        Evict(await agent.CallAsync(ClusterApi.Get, stop), name, isUrgent: false);
 
     public static async Task<string[]> RevokeAsync(NodeApiClient agent, string name, CancellationToken stop)
     {
         var cluster = await agent.CallAsync(ClusterApi.Get, stop);
         ClusterPreviews.RequireSharedStore(cluster);
-        return [.. Evict(cluster, name), "Would rotate the cluster key and re-encrypt all secrets."];
+        return [.. Evict(cluster, name, isUrgent: true), "Would rotate the cluster key and re-encrypt all secrets."];
     }
 
     public static async Task<string[]> ConfirmDownAsync(NodeApiClient agent, string name, CancellationToken stop)
@@ -77,7 +79,7 @@ internal static class NodePreviews
         cluster.Nodes.FirstOrDefault(node => node.Name == NodeName.Normalize(name))
         ?? throw NearestName.NotFound("node", name, cluster.Nodes.Select(node => node.Name));
 
-    private static string[] Evict(ClusterStatus cluster, string name)
+    private static string[] Evict(ClusterStatus cluster, string name, bool isUrgent)
     {
         var node = Find(cluster, name);
         if (node.Name == cluster.AnsweredBy)
@@ -96,7 +98,23 @@ internal static class NodePreviews
             .. DryRun.List("Roles and jobs that name it as a possible owner", naming.Select(role => role.Name)),
             .. DiskNotes.ForEviction(cluster.ReplicatedDisks ?? [], node.Name),
             .. DryRun.List("Remaining voters", voters.Select(voter => $"{voter.Name} ({voter.State})")),
+            .. Vote(cluster, node, isUrgent),
         ];
+    }
+
+    private static string[] Vote(ClusterStatus cluster, NodeStatus node, bool isUrgent)
+    {
+        if (!node.Voter || cluster.Quorum is not { } votes)
+            return [];
+        var works = node is { State: not "down", VoterProblem: null };
+        var rest = new StoreQuorum(votes.Voters, votes.Working - (works ? 1 : 0));
+        if (votes.Spares is [var spare, ..] && (works || rest.SurvivesRemoval))
+            return [$"Node {spare} is available to take over its vote."];
+        if (rest.SurvivesRemoval)
+            return [(rest with { Voters = rest.Voters - 1 }).ToString()];
+        return isUrgent && rest.Voters > 1
+            ? ["Its etcd member would keep its access to the store for now, because quorum depends on it."]
+            : throw VoterAdvice.Refusal(node.Name, rest, votes.Advice ?? "Bring the other voters back online.");
     }
 
     private static IEnumerable<string> Moves(RebootAnswer answer) =>

@@ -30,6 +30,7 @@ internal static class NodeSettingsCommands
             Description = "description: one line of text. jobs: maximum number of concurrent job runs. bandwidth: upload and download limit per run, in bytes per second, such as 10M; a job's own limit applies if it is lower. "
                 + $"diskFreePercent, memoryFreePercent: the node is unhealthy below these values. storeMilliseconds: the node is unhealthy if lease renewals take longer. "
                 + "secondAddress: the node's IP address on a second network; set on every node, it keeps roles running while the cluster network is down. "
+                + "vote=never: the node is not chosen as a voter, for example at a remote site. "
                 + $"power: the fence agent and options that power the node off for 'fence: power'. powerPassword={NodeSettingsEdit.Asked}: the fence device's password, prompted for or read from standard input. '{SettingsEdit.Nothing}' restores a default.",
             Arity = ArgumentArity.OneOrMore,
         };

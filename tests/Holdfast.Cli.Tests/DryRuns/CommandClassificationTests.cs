@@ -61,7 +61,7 @@ public sealed class CommandClassificationTests
         alert channel: add test
         appliance: init
         approval: refuse
-        cluster: create maintenance profile start token
+        cluster: create maintenance profile start token voters
         console second-factor: set
         coverage: accept protect withdraw
         database: backup dump log prove

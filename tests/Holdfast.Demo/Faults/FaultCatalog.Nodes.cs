@@ -32,7 +32,7 @@ internal static partial class FaultCatalog
         new Fault
         {
             Name = "two-of-five",
-            Summary = "the active node (a voter) and a non-voting node lose power simultaneously",
+            Summary = "the active node and a second of five voters lose power simultaneously",
             Only = NeedsVotes,
             Shape = ClusterShape.FiveMembers,
             OnPreferred = true,
@@ -41,13 +41,13 @@ internal static partial class FaultCatalog
         },
         new Fault
         {
-            Name = "two-voters-of-five",
-            Summary = "the active node and a second voter lose power, so quorum is lost; one returns after 10 s",
+            Name = "three-voters-of-five",
+            Summary = "the active node and two more voters lose power, so quorum is lost; one returns after 10 s",
             Only = NeedsVotes,
             Shape = ClusterShape.FiveMembers,
             OnPreferred = true,
             Expectation = Expectation.StopsInTime,
-            Strike = (site, owner) => CutAllAsync([owner, site.Lab.Hosts[1]]),
+            Strike = (site, owner) => CutAllAsync([owner, site.Lab.Hosts[1], site.Lab.Hosts[2]]),
             Hold = (_, _) => PassAsync(ImageAge),
             Lift = (site, _) => site.Lab.Hosts[1].PowerOnAsync(),
             Mend = (site, _) => ReturnAllAsync(site),

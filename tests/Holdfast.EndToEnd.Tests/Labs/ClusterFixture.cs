@@ -44,6 +44,9 @@ public abstract class ClusterFixture(string[] nodes, string[]? spares = null, bo
     /// <summary>Gets the folder of a second build that they can upgrade to; null for none.</summary>
     protected virtual string? NextProduct => null;
 
+    /// <summary>Gets a directory with the etcd that the hosts run; null for this machine's.</summary>
+    protected virtual string? EtcdDirectory => null;
+
     /// <summary>Gets what the hosts' addresses begin with.</summary>
     protected virtual string Subnet => new LabOptions().Subnet;
 
@@ -94,7 +97,7 @@ public abstract class ClusterFixture(string[] nodes, string[]? spares = null, bo
                 ["/opt/samples"] = Path.Combine(Repository.Root, "samples"),
                 ["/opt/services"] = Path.Combine(Repository.Root, "tests", "Holdfast.EndToEnd.Tests", "Services"),
                 ["/opt/beats"] = BeatFolder,
-            },
+            }.Concat(EtcdDirectory is null ? [] : [new("/usr/local/sbin", EtcdDirectory)]).ToDictionary(),
         });
         await PrepareAsync();
         List<LabHost> hosts = [];

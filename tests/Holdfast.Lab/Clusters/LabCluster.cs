@@ -20,7 +20,7 @@ public sealed class LabCluster
     public LabNetwork Lab { get; }
 
     /// <summary>Gets the hosts in the order in which they joined.</summary>
-    public IReadOnlyList<LabHost> Hosts { get; }
+    public IReadOnlyList<LabHost> Hosts { get; private set; }
 
     /// <summary>Gets the commands that were retried.</summary>
     public RetryLog Retries { get; } = new(Environment.GetEnvironmentVariable("HOLDFAST_LAB_RETRIES"));
@@ -45,7 +45,23 @@ public sealed class LabCluster
             await cluster.CommandAsync(host, ["node", "join", "--token", token, "--address", host.Address, "--node", host.Name, .. witness]);
         }
 
+        if (hosts.Count > 3)
+            await Waiting.UntilAsync(
+                cluster.HasItsVotersAsync, CommandLimit, "the voters are chosen", TimeSpan.FromMilliseconds(200));
         return cluster;
+    }
+
+    // A cluster without etcd, or of an earlier release, reports no quorum.
+    private async Task<bool> HasItsVotersAsync() =>
+        !(await SeeAsync(Hosts[0], "cluster")).TryGetProperty("quorum", out var quorum)
+        || quorum.GetProperty("working").GetInt32() == quorum.GetProperty("target").GetInt32();
+
+    /// <summary>Joins a host on which the product runs, and counts it among <see cref="Hosts"/>.</summary>
+    public async Task JoinAsync(LabHost host, LabHost through)
+    {
+        var token = (await QueryAsync(through, "cluster", "token")).GetProperty("token").GetString()!;
+        await CommandAsync(host, "node", "join", "--token", token, "--address", host.Address, "--node", host.Name);
+        Hosts = [.. Hosts, host];
     }
 
     /// <summary>Runs a command of the product on a host; again, while it says that nothing was done because the store did not answer, as it is when etcd elects a leader.</summary>

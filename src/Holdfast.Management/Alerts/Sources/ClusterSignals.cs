@@ -92,7 +92,8 @@ public static class ClusterSignals
                     : cluster.Nodes.FirstOrDefault(node => node.VoterProblem is not null) is { } failed
                     ? $"The etcd member of node {failed.Name} {failed.VoterProblem}."
                     : "The remaining voters would not have quorum.",
-                Hint = "Start the nodes that are down, or add a node or a witness ('holdfast node join --witness').",
+                Hint = cluster.Quorum?.Advice
+                    ?? "Start the nodes that are down, or add a node or a witness ('holdfast node join --witness').",
             };
         }
 

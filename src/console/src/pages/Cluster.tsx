@@ -12,6 +12,7 @@ import { ProblemNote } from '../parts/ProblemNote';
 import { Link } from '../parts/router';
 import { toneOf } from '../parts/tone';
 import { useCluster } from '../parts/useCluster';
+import { Voters } from '../parts/Voters';
 import { WhatIf } from '../parts/WhatIf';
 import { Doctor } from '../parts/Doctor';
 import { ActionControl } from '../parts/Hint';
@@ -39,6 +40,7 @@ export function Cluster() {
       {nowhere.length > 0 && (
         <Panel title="Unassigned roles"><div className="map">{nowhere.slice(0, 5 * room).map(role => <RoleTile key={role.name} role={role} />)}</div>{nowhere.length > 5 * room && <Text size="sm" mt="xs"><Link to="/roles">All roles</Link></Text>}</Panel>
       )}
+      {data.quorum && data.store !== 'no-quorum' && <Voters quorum={data.quorum} />}
       {can('GET /what-if') && <WhatIf nodes={data.nodes.map(node => node.name)} />}
       {can('GET /doctor') && <Doctor />}
     </PageFrame>

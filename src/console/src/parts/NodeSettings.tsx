@@ -17,6 +17,7 @@ const fields: [keyof NodeSettingsForm, string, string][] = [
   ['memoryFreePercent', 'Minimum free memory (%)', 'The node is unhealthy if it has less. The default applies only below 256 MiB.'],
   ['storeMilliseconds', 'Maximum lease renewal time (ms)', 'The node is unhealthy if renewals take longer. The default and maximum is half the lease.'],
   ['secondAddress', 'Second address', 'The node’s IP address on a second network. Set on every node, it keeps roles running while the cluster network is down.'],
+  ['vote', 'Vote', 'Enter never to exclude the node from voting, for example at a remote site.'],
   ['power', 'Fence device', 'The fence agent and options used for disks with fence: power. To set its password: holdfast node set NODE powerPassword=-'],
 ];
 
@@ -51,7 +52,7 @@ function Form({ answer }: { answer: NodeSettingsAnswer }) {
         <SimpleGrid cols={{ base: 1, md: 3 }} spacing="md">
           {fields.filter(([name]) => answer.names.includes(name)).map(([name, label, description]) => (
             <TextInput key={name} label={label} description={description} placeholder={placeholderOf(name, answer.defaults)} value={form[name]} error={mistakes[name]} readOnly={readOnly}
-              inputMode={['description', 'bandwidth', 'power', 'secondAddress'].includes(name) ? 'text' : 'numeric'} autoComplete="off" onChange={event => set({ ...form, [name]: event.currentTarget.value })} />
+              inputMode={['description', 'bandwidth', 'power', 'secondAddress', 'vote'].includes(name) ? 'text' : 'numeric'} autoComplete="off" onChange={event => set({ ...form, [name]: event.currentTarget.value })} />
           ))}
         </SimpleGrid>
         <ProblemNote error={save.error} />

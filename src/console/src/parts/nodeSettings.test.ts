@@ -2,14 +2,14 @@ import { describe, expect, it } from 'vitest';
 import { formOf, mistakesOf, placeholderOf, settingsOf } from './nodeSettings';
 
 const defaults = { diskFreePercent: 5, memoryFreePercent: 4, storeMilliseconds: 350 };
-const names = ['description', 'jobs', 'bandwidth', 'diskFreePercent', 'memoryFreePercent', 'storeMilliseconds', 'power', 'secondAddress'];
+const names = ['description', 'jobs', 'bandwidth', 'diskFreePercent', 'memoryFreePercent', 'storeMilliseconds', 'power', 'secondAddress', 'vote'];
 const empty = formOf({});
 
 describe('the form of what a node is set to', () => {
   it('sends what it shows', () => {
-    const settings = { description: 'rack 4', jobs: 2, bandwidth: 10 * 2 ** 20, diskFreePercent: 10, memoryFreePercent: null, storeMilliseconds: 200, power: 'fence_apc ip=10.0.0.7 plug=3', secondAddress: '10.1.0.2' };
+    const settings = { description: 'rack 4', jobs: 2, bandwidth: 10 * 2 ** 20, diskFreePercent: 10, memoryFreePercent: null, storeMilliseconds: 200, power: 'fence_apc ip=10.0.0.7 plug=3', secondAddress: '10.1.0.2', vote: 'never' };
 
-    expect(formOf(settings)).toEqual({ description: 'rack 4', jobs: '2', bandwidth: '10MiB', diskFreePercent: '10', memoryFreePercent: '', storeMilliseconds: '200', power: 'fence_apc ip=10.0.0.7 plug=3', secondAddress: '10.1.0.2' });
+    expect(formOf(settings)).toEqual({ description: 'rack 4', jobs: '2', bandwidth: '10MiB', diskFreePercent: '10', memoryFreePercent: '', storeMilliseconds: '200', power: 'fence_apc ip=10.0.0.7 plug=3', secondAddress: '10.1.0.2', vote: 'never' });
     expect(settingsOf(formOf(settings), names)).toEqual({ ...settings, bandwidth: '10MiB' });
   });
 
@@ -21,7 +21,7 @@ describe('the form of what a node is set to', () => {
   });
 
   it('says what is wrong by its name, and nothing of what is left empty', () => {
-    const wrong = { description: 'x'.repeat(201), jobs: '0', bandwidth: '', diskFreePercent: '51', memoryFreePercent: '1.5', storeMilliseconds: '351', power: 'reboot b', secondAddress: '10.1.0.2/24' };
+    const wrong = { description: 'x'.repeat(201), jobs: '0', bandwidth: '', diskFreePercent: '51', memoryFreePercent: '1.5', storeMilliseconds: '351', power: 'reboot b', secondAddress: '10.1.0.2/24', vote: 'yes' };
 
     expect(Object.keys(mistakesOf(wrong, defaults)).sort()).toEqual(names.filter(name => name !== 'bandwidth').sort());
     expect(mistakesOf(empty, defaults)).toEqual({});

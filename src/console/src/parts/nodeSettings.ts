@@ -15,13 +15,14 @@ export const formOf = (settings: Partial<NodeSettings>): NodeSettingsForm => ({
   storeMilliseconds: text(settings.storeMilliseconds),
   power: settings.power ?? '',
   secondAddress: settings.secondAddress ?? '',
+  vote: settings.vote ?? '',
 });
 
 /** What holds for a setting that is left empty. */
 export function placeholderOf(name: keyof NodeSettings, defaults: Partial<NodeSettings>): string {
   const usual = defaults[name];
   if (usual !== null && usual !== undefined) return String(usual);
-  return { jobs: 'any number', bandwidth: 'no limit', power: 'none', secondAddress: 'none' }[name as string] ?? '';
+  return { jobs: 'any number', bandwidth: 'no limit', power: 'none', secondAddress: 'none', vote: 'if chosen' }[name as string] ?? '';
 }
 
 /** What is wrong with what was typed, by setting; the service judges again. */
@@ -34,6 +35,7 @@ export function mistakesOf(form: NodeSettingsForm, defaults: Partial<NodeSetting
   if (form.description.trim().length > 200) mistakes.description = 'At most 200 characters.';
   if (form.power.trim() && !/^fence_[a-z0-9_]+( +[^ =]+=[^ ]*)*$/.test(form.power.trim())) mistakes.power = 'A fence agent and its options, such as fence_ipmilan ip=10.0.0.7 username=admin.';
   if (!/^[\da-f.:]*$/i.test(form.secondAddress.trim())) mistakes.secondAddress = 'An IP address without a prefix length, such as 10.1.0.7.';
+  if (!['', 'never'].includes(form.vote.trim())) mistakes.vote = 'Either never, or empty.';
   within('jobs', 1, 100);
   within('diskFreePercent', 1, 50);
   within('memoryFreePercent', 1, 50);
@@ -53,6 +55,7 @@ export function settingsOf(form: NodeSettingsForm, names: NodeSettingsAnswer['na
     power: form.power.trim() || null,
     powerPassword,
     secondAddress: form.secondAddress.trim() || null,
+    vote: form.vote.trim() || null,
   };
   return Object.fromEntries(Object.entries(all).filter(([name]) => names.includes(name)));
 }
