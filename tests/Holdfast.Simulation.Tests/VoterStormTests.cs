@@ -18,6 +18,10 @@ public sealed class VoterStormTests
     }
 
     [Fact]
+    public void Simultaneous_evictions_leave_a_voter() =>
+        Assert.All(Seeds.Take(30), seed => Assert.InRange(VoterStorm.EvictAllAtOnce(seed), 1, 2));
+
+    [Fact]
     public void Judged_by_leases_alone_a_removal_costs_the_quorum()
     {
         var broken = Assert.Throws<SimulationException>(() =>

@@ -37,8 +37,8 @@ internal sealed class EtcdMembers(LocalNode local, VoterSurvey survey) : IEtcdMe
 
     public async Task RemoveAsync(ClusterView view, ObservedMember member, CancellationToken cancellationToken)
     {
-        if (member is { IsLeader: true, Node: { } node })
-            await MoveLeaderAsync(view, view.Nodes[node].Value.Address, cancellationToken);
+        if (member.IsLeader) // Removing the leader would stall every renewal for an election.
+            await MoveLeaderAsync(view, member, cancellationToken);
         using var etcd = Connect(view);
         await etcd.RemoveMemberAsync(member.Id, cancellationToken);
     }
@@ -51,17 +51,16 @@ internal sealed class EtcdMembers(LocalNode local, VoterSurvey survey) : IEtcdMe
         return addresses.Count > 0 ? Connect(addresses) : throw new StoreUnavailableException("No voter is available.");
     }
 
-    // Removing the leader would stall every renewal for an election.
-    private async Task MoveLeaderAsync(ClusterView view, string leader, CancellationToken cancellationToken)
+    public async Task MoveLeaderAsync(ClusterView view, ObservedMember leader, CancellationToken cancellationToken)
     {
-        var roster = new VoterRoster(view);
+        var (roster, address) = (new VoterRoster(view), view.Nodes[leader.Node!.Value].Value.Address);
         if (roster.Voters.FirstOrDefault(roster.Works) is not { } next)
             return;
         try
         {
-            using var etcd = Connect([leader]);
+            using var etcd = Connect([address]);
             var successor = view.ObservedVoters!.MemberOf(next.Name)!.Id;
-            await etcd.MoveLeaderAsync(new(EtcdAddress.ClientUrl(leader)), successor, cancellationToken);
+            await etcd.MoveLeaderAsync(new(EtcdAddress.ClientUrl(address)), successor, cancellationToken);
         }
         catch (HoldfastException)
         {

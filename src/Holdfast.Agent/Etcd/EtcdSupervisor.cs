@@ -121,7 +121,8 @@ internal sealed class EtcdSupervisor(NodeIdentity identity, NodeKeys keys, strin
     public Task StopAsideAsync() => leash.StopAsync(AsideUnit, 15, Grace, CancellationToken.None);
 
     /// <summary>How the member aside is reached.</summary>
-    public EtcdOptions AsideOptions => LocalNode.OptionsFor(identity, keys, []) with { Endpoints = [new Uri(EtcdAddress.Url("127.0.0.1", AsideClientPort))] };
+    public EtcdOptions AsideOptions => LocalNode.OptionsFor(identity, keys, [identity.Address])
+        with { Endpoints = [new Uri(EtcdAddress.Url("127.0.0.1", AsideClientPort))] };
 
     /// <summary>Stops the member for good.</summary>
     public Task StopAsync(CancellationToken cancellationToken) => leash.StopAsync(Unit, 15, Grace, cancellationToken);

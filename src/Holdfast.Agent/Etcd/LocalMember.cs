@@ -40,7 +40,10 @@ internal sealed class LocalMember(
     public SemaphoreSlim Turn { get; } = new(1, 1);
 
     /// <summary>The mark to report in the lease: 0 without a copy, null while the copy may be stale.</summary>
-    public long? ProvenMark() => Supervisor is null ? 0 : condition.CopyProblem is null ? mark!.Own : null;
+    public long? ProvenMark() =>
+        Supervisor is null ? 0
+        : condition.CopyProblem is null ? mark!.Own
+        : null;
 
     /// <summary>Saves an identity with or without a member. The caller holds <see cref="Turn"/>.</summary>
     public void Become(Func<NodeIdentity, NodeIdentity> change)
@@ -60,7 +63,9 @@ internal sealed class LocalMember(
             using var either = CancellationTokenSource.CreateLinkedTokenSource(Tenure, cancellationToken);
             try
             {
-                await (Supervisor is null ? Task.Delay(Timeout.InfiniteTimeSpan, time, either.Token) : loop(either.Token));
+                await (
+                    Supervisor is null ? Task.Delay(Timeout.InfiniteTimeSpan, time, either.Token) : loop(either.Token)
+                );
             }
             catch (OperationCanceledException) when (either.IsCancellationRequested) { }
         }

@@ -43,7 +43,11 @@ internal static class VoterRules
     }
 
     /// <summary>Finds each member's node by its address. An evicted node's address may have a new owner.</summary>
-    public static ImmutableArray<ObservedMember> Identify(IEnumerable<EtcdMember> members, ClusterView view, ulong leader)
+    public static ImmutableArray<ObservedMember> Identify(
+        IEnumerable<EtcdMember> members,
+        ClusterView view,
+        ulong leader
+    )
     {
         var nodes = view
             .Nodes.Values.Select(node => node.Value)

@@ -41,7 +41,11 @@ internal sealed class LocalVote(
             TimeSpan? pause = Retry;
             try
             {
-                if (state is not null && local.Feed.Trouble is null && condition is { LeftBehind: null, Suspended: null })
+                if (
+                    state is not null
+                    && local.Feed.Trouble is null
+                    && condition is { LeftBehind: null, Suspended: null }
+                )
                     pause = await StepAsync(state.View, cancellationToken);
             }
             catch (StoreUnavailableException)
@@ -73,7 +77,11 @@ internal sealed class LocalVote(
         {
             // The machine was restored to a time before it voted.
             if (StoreQuorum.Of(view, local.Name).SurvivesRemoval)
-                await changes.TryAsync(view, new VoterStep.Release(own.Name, "it has no etcd member"), cancellationToken);
+                await changes.TryAsync(
+                    view,
+                    new VoterStep.Release(own.Name, "it has no etcd member"),
+                    cancellationToken
+                );
             return Retry;
         }
 
@@ -106,7 +114,8 @@ internal sealed class LocalVote(
         if (time.GetElapsedTime(_problemSince.Value) < _recheck)
             return Retry;
         _problemSince = null;
-        var problem = FindObstacle() ?? await FindMismatchAsync(await members.AskAsync(cancellationToken), cancellationToken);
+        var problem = FindObstacle()
+            ?? await FindMismatchAsync(await members.AskAsync(cancellationToken), cancellationToken);
         await ReportAsync(problem, cancellationToken);
         if (problem is null && _recheck < LongestRecheck)
             _recheck *= 2;

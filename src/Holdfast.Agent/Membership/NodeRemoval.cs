@@ -89,7 +89,10 @@ internal sealed class NodeRemoval(NodeName self, ClusterOperations operations, V
                 throw new VotersChangedException();
             return record is { Voter: false, VoteOffer: null }
                 ? (unchanged, writes)
-                : ([.. unchanged, new(RegistryKeys.Planner, now.PlannerRevision)], [.. writes, PlannerMark.Write(self)]);
+                : (
+                    [.. unchanged, new(RegistryKeys.Planner, now.PlannerRevision)],
+                    [.. writes, PlannerMark.Write(self)]
+                );
         }
     }
 

@@ -77,6 +77,12 @@ internal sealed class VoterChanges(
         return true;
     }
 
+    /// <summary>Takes the leadership from a member that is to go. A new learner refuses a revoked leader's data.</summary>
+    public Task DeposeLeftoverAsync(ClusterView view, CancellationToken cancellationToken) =>
+        new VoterRoster(view).Leftovers.FirstOrDefault(member => member.IsLeader) is { } leader
+            ? members.MoveLeaderAsync(view, leader, cancellationToken)
+            : Task.CompletedTask;
+
     private void Report(VoterStep step)
     {
         switch (step)

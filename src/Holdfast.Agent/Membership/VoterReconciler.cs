@@ -43,7 +43,11 @@ internal sealed class VoterReconciler(
             {
                 var inputs = InputsOf(state.View);
                 if (inputs != judged || time.GetElapsedTime(judgedAt) >= pause)
-                    (judged, pause, judgedAt) = (inputs, await StepAsync(state.View, cancellationToken), time.GetTimestamp());
+                    (judged, pause, judgedAt) = (
+                        inputs,
+                        await StepAsync(state.View, cancellationToken),
+                        time.GetTimestamp()
+                    );
                 rest = pause - time.GetElapsedTime(judgedAt);
             }
 
@@ -74,8 +78,17 @@ internal sealed class VoterReconciler(
             if (view.ObservedVoters is null)
                 return Changing;
             var failing = Track(view);
-            if (VoterPlanner.Next(view, failing, time.GetUtcNow()) is not { } step)
-                return new VoterRoster(view).Offered is not null ? Changing : failing.Count > 0 ? Degraded : Idle;
+            var step = VoterPlanner.Next(view, failing, time.GetUtcNow());
+            if (step is not VoterStep.Remove)
+                await changes.DeposeLeftoverAsync(view, cancellationToken);
+            if (step is null)
+            {
+                var roster = new VoterRoster(view);
+                return roster.Offered is { } offered && failing.GetValueOrDefault(offered.Name) < Idle ? Changing
+                    : failing.Count > 0 || roster.Leftovers.Any() ? Degraded
+                    : Idle;
+            }
+
             if (step is not VoterStep.Remove remove || HasWaited(view, remove.Member))
                 await changes.TryAsync(view, step, cancellationToken);
             _reported = null;

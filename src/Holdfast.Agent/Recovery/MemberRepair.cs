@@ -29,7 +29,12 @@ internal sealed class MemberRepair(NodeContext node, LocalMember member, VoterCh
         while (true)
         {
             await Task.Delay(Period, node.Time, cancellationToken);
-            if (etcd.Failures < SuspectFailures || !data.HasData || IsReleased() || node.Condition.LeftBehind is not null)
+            if (
+                etcd.Failures < SuspectFailures
+                || !data.HasData
+                || IsReleased()
+                || node.Condition.LeftBehind is not null
+            )
             {
                 if (_reported is not null && node.Condition.CopyProblem == _reported)
                     node.Condition.CopyProblem = null;
@@ -116,7 +121,11 @@ internal sealed class MemberRepair(NodeContext node, LocalMember member, VoterCh
             if (!new VoterRoster(view).IsManaged)
                 return "Stop Holdfast on this node, move that directory away, and start Holdfast again.";
             data.MarkDamaged();
-            await changes.TryAsync(view, new VoterStep.Release(node.Name, "its etcd data is damaged"), cancellationToken);
+            await changes.TryAsync(
+                view,
+                new VoterStep.Release(node.Name, "its etcd data is damaged"),
+                cancellationToken
+            );
             return "The member is being replaced, and the old data is kept.";
         }
         catch (StoreUnavailableException)
@@ -127,7 +136,8 @@ internal sealed class MemberRepair(NodeContext node, LocalMember member, VoterCh
 
     private void Report(EtcdSupervisor etcd, string next)
     {
-        var problem = $"The etcd data of node {node.Name} is damaged: etcd cannot start with {etcd.DataDirectory}. {next}";
+        var problem =
+            $"The etcd data of node {node.Name} is damaged: etcd cannot start with {etcd.DataDirectory}. {next}";
         if (problem != _reported)
             node.Journal.Add("etcd.damaged", problem);
         node.Condition.CopyProblem = _reported = problem;

@@ -91,7 +91,9 @@ internal sealed class StoreSearch(NodeContext node, LeftBehind leftBehind)
             return;
         var answers = await Task.WhenAll(
             groups[_next++ % groups.Count]
-                .Select(async address => (address, await leftBehind.AskOneAsync(http, address, limit, cancellationToken)))
+                .Select(async address =>
+                    (address, await leftBehind.AskOneAsync(http, address, limit, cancellationToken))
+                )
         );
         foreach (var (address, standing) in answers)
         {

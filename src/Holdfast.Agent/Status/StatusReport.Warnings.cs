@@ -82,8 +82,12 @@ internal sealed partial class StatusReport
             );
         foreach (var problem in VoterRules.Describe(observed))
             yield return new($"{problem} {VoterRules.Hint}");
-        foreach (var warning in VoterAdvice.Warnings(view with { ObservedVoters = observed }, seen.Wall))
-            yield return new(warning);
+        if (local.Feed.Trouble is null) // The last known voters may have failed since.
+        {
+            foreach (var warning in VoterAdvice.Warnings(view with { ObservedVoters = observed }, seen.Wall))
+                yield return new(warning);
+        }
+
         if (view.Settings?.Maintenance is { } all && all.IsInEffect(seen.Wall))
             yield return new(
                 MaintenanceWarning("The cluster", all, "holdfast cluster maintenance --end"),

@@ -145,6 +145,7 @@ internal sealed partial class StatusReport(
             $"{(object?)roster.Policy.Count ?? "auto"}",
             roster.Policy.ReplaceAfter.TotalSeconds,
             [.. roster.Spares(seen.Wall).Where(_ => quorate).Select(node => node.Name.Value)],
+            [.. roster.Nodes.Select(VoterAdvice.ObstacleOf).OfType<string>()],
             quorate && quorum.Spare == 0 ? VoterAdvice.NextStep(view, seen.Wall) : null
         );
     }

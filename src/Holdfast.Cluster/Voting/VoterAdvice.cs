@@ -53,11 +53,15 @@ public static class VoterAdvice
         var back = $"Bring {Names(down)} back online.";
         if (roster.Spares(wall) is not [var spare, ..] || !StoreQuorum.Of(view).Holds)
             return back;
-        var evict = $"If {first.Name} is gone for good, 'holdfast node evict {first.Name}' passes its vote to {spare.Name}";
+        var evict =
+            $"If {first.Name} is gone for good, 'holdfast node evict {first.Name}' passes its vote to {spare.Name}";
         return roster.IsInMaintenance(first, wall)
             ? $"{back} {evict}."
             : $"{back} {evict} now; otherwise that happens after {roster.Policy.ReplaceAfter.Spoken()}.";
     }
+
+    public static string? ObstacleOf(NodeRecord node) =>
+        node.VoteProblem is { } problem ? $"Node {node.Name} cannot vote: {problem}." : null;
 
     /// <summary>Refuses to remove a node whose vote the quorum needs. The view must have etcd's report.</summary>
     /// <exception cref="HoldfastException">Code <c>node.needed-for-quorum</c>.</exception>
@@ -95,10 +99,11 @@ public static class VoterAdvice
         {
             null when roster.Voters.Count == 2 => "Add a third node or a witness ('holdfast node join --witness').",
             null => "Add a node or a witness ('holdfast node join --witness').",
-            { } node when !roster.IsManaged => $"Run 'holdfast cluster upgrade --finish', so that node {node.Name} can vote.",
+            { } node when !roster.IsManaged =>
+                $"Run 'holdfast cluster upgrade --finish', so that node {node.Name} can vote.",
             { } node when VoterRoster.IsExcluded(node) =>
                 $"Add a node, or let node {node.Name} vote: holdfast node set {node.Name} vote=none",
-            { VoteProblem: { } problem } node => $"Node {node.Name} cannot vote: {problem}.",
+            { } node when ObstacleOf(node) is { } obstacle => obstacle,
             { } node when !view.IsThere(node.Name) => $"Bring node {node.Name} back online, so that it can vote.",
             { } node => $"Node {node.Name} can vote once it is active: holdfast node resume {node.Name}",
         };

@@ -41,7 +41,11 @@ public static class VoterPlanner
         if (roster.Voters.FirstOrDefault(roster.IsUnpromoted) is { } learner)
             return FailingFor(learner) >= LearnerLimit ? GiveUp(learner) : null;
 
-        var outgoing = roster.Voters.Where(IsOutgoing).OrderBy(roster.Works).ThenBy(node => node.Name != leaving).ToList();
+        var outgoing = roster
+            .Voters.Where(IsOutgoing)
+            .OrderBy(roster.Works)
+            .ThenBy(node => node.Name != leaving)
+            .ToList();
         var target = roster.Target(leaving);
         var spares = roster.Spares(wall).Where(node => node.Name != leaving).ToList();
         if (spares is [var spare, ..] && (NeedsAnother() || spare.Kind == NodeKind.Witness || roster.Leftovers.Any()))

@@ -35,7 +35,10 @@ public sealed record VoterPolicy
         if (replaceAfterSeconds is not { } seconds)
             return next;
         return seconds >= ShortestReplaceAfter.TotalSeconds && seconds <= LongestReplaceAfter.TotalSeconds
-            ? next with { ReplaceAfter = TimeSpan.FromSeconds(Math.Round(seconds)) }
+            ? next with
+            {
+                ReplaceAfter = TimeSpan.FromSeconds(Math.Round(seconds)),
+            }
             : throw Invalid("The time after which a voter is replaced is out of range.", "Use from 1m to 30d.");
     }
 

@@ -14,11 +14,11 @@ public sealed class VoterRoster(ClusterView view)
 
     /// <summary>Gets the members and witnesses, by name.</summary>
     public IReadOnlyList<NodeRecord> Nodes { get; } =
-        [
-            .. view
-                .Nodes.Values.Select(node => node.Value)
-                .Where(node => node is { Intent: not NodeIntent.Evicted, Kind: not NodeKind.Client }),
-        ];
+    [
+        .. view
+            .Nodes.Values.Select(node => node.Value)
+            .Where(node => node is { Intent: not NodeIntent.Evicted, Kind: not NodeKind.Client }),
+    ];
 
     public IReadOnlyList<NodeRecord> Voters => field ??= [.. Nodes.Where(node => node.Voter)];
 
@@ -28,7 +28,12 @@ public sealed class VoterRoster(ClusterView view)
     public bool IsManaged => view.Settings?.Format >= VoterPolicy.SinceFormat;
 
     public VoterPolicy Policy =>
-        view.Settings?.Voters ?? VoterPolicy.Default with { Count = Math.Max(Minimum, Voters.Count), IsInherited = true };
+        view.Settings?.Voters
+        ?? VoterPolicy.Default with
+        {
+            Count = Math.Max(Minimum, Voters.Count),
+            IsInherited = true,
+        };
 
     /// <summary>Gets the node that changes the voters. Two may believe so at once, which only wastes a commit.</summary>
     public NodeName? Coordinator => Voters.FirstOrDefault(node => view.IsThere(node.Name))?.Name;
@@ -36,8 +41,10 @@ public sealed class VoterRoster(ClusterView view)
     /// <summary>Gets the etcd members whose nodes should have none.</summary>
     public IEnumerable<ObservedMember> Leftovers =>
         view.ObservedVoters?.Members.Where(member =>
-            member.Node is { } name && !Nodes.Any(node => node.Name == name && (node.Voter || node.VoteOffer is not null))
-        ) ?? [];
+            member.Node is { } name
+            && !Nodes.Any(node => node.Name == name && (node.Voter || node.VoteOffer is not null))
+        )
+        ?? [];
 
     /// <summary>Gets whether five voters would be possible, where an upgrade kept fewer.</summary>
     public bool CouldGrow => Policy is { IsInherited: true, Count: < Larger } && Nodes.Count(IsEligible) >= Larger;
@@ -60,7 +67,9 @@ public sealed class VoterRoster(ClusterView view)
         [
             .. from node in Nodes
             where IsManaged && node is { Voter: false, ShuttingDown: false } && IsEligible(node)
-            where view.IsThere(node.Name) && (node.VoteOffer is not null || view.ObservedVoters?.MemberOf(node.Name) is null)
+            where
+                view.IsThere(node.Name)
+                && (node.VoteOffer is not null || view.ObservedVoters?.MemberOf(node.Name) is null)
             where Voters.Count < Minimum || !(IsDrained(node) || wall < node.Quarantine?.Until)
             orderby node.VoteOffer is null, node.Kind != NodeKind.Witness, node.Intent != NodeIntent.Active
             select node,

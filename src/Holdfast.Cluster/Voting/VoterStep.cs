@@ -34,13 +34,24 @@ public abstract record VoterStep
             Confirm confirm => [Of(confirm.Node) with { Voter = true, VoteProblem = null }],
             Finish { Released: { } released } finish =>
             [
-                Of(finish.Node) with { VoteOffer = null },
-                Of(released) with { Voter = false },
+                Of(finish.Node) with
+                {
+                    VoteOffer = null,
+                },
+                Of(released) with
+                {
+                    Voter = false,
+                },
             ],
             Finish finish => [Of(finish.Node) with { VoteOffer = null }],
             Release release =>
             [
-                Of(release.Node) with { Voter = false, VoteOffer = null, VoteProblem = release.Problem },
+                Of(release.Node) with
+                {
+                    Voter = false,
+                    VoteOffer = null,
+                    VoteProblem = release.Problem,
+                },
             ],
             _ => [],
         };

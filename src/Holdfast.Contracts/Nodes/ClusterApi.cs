@@ -33,7 +33,13 @@ public static class ClusterApi
         new(Group, "DELETE /cluster/maintenance", Controls, [], "Ends maintenance mode for the cluster.");
 
     public static Contract<VotersRequest, Done> SetVoters =>
-        new(Group, "POST /cluster/voters", Configures, [], "Sets the number of voters, or when a failed one is replaced.");
+        new(
+            Group,
+            "POST /cluster/voters",
+            Configures,
+            [],
+            "Sets the number of voters, or when a failed one is replaced."
+        );
 
     public static Contract<string, ApplyResponse> Apply =>
         new(

@@ -8,6 +8,7 @@ namespace Holdfast.Contracts.Nodes;
 /// <param name="Setting"><c>auto</c>, or the number of voters that was set or kept from before an upgrade.</param>
 /// <param name="ReplaceAfterSeconds">How long a voter must be down before a spare takes its vote.</param>
 /// <param name="Spares">The nodes that could take a vote now, the best first.</param>
+/// <param name="Obstacles">Why other nodes cannot vote, one sentence each.</param>
 /// <param name="Advice">The next step if no failure is tolerated; otherwise null.</param>
 public sealed record QuorumStatus(
     int Voters,
@@ -17,5 +18,6 @@ public sealed record QuorumStatus(
     string Setting,
     double ReplaceAfterSeconds,
     IReadOnlyList<string> Spares,
+    IReadOnlyList<string> Obstacles,
     string? Advice
 );

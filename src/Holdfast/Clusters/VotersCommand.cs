@@ -31,19 +31,25 @@ internal static class VotersCommand
         {
             count,
             after,
-        }.Does(async (run, cancellationToken) =>
-        {
-            var request = new VotersRequest(run.Get(count), run.Has(after) ? run.Get(after).TotalSeconds : null);
-            if (request == new VotersRequest())
-                await run.ShowAsync(ClusterApi.Get, status => Write(status, run), cancellationToken);
-            else
-                run.Report.Done(await run.Agent.CallAsync(ClusterApi.SetVoters, request, cancellationToken));
-        });
+        }.Does(
+            async (run, cancellationToken) =>
+            {
+                var request = new VotersRequest(run.Get(count), run.Has(after) ? run.Get(after).TotalSeconds : null);
+                if (request == new VotersRequest())
+                    await run.ShowAsync(ClusterApi.Get, status => Write(status, run), cancellationToken);
+                else
+                    run.Report.Done(await run.Agent.CallAsync(ClusterApi.SetVoters, request, cancellationToken));
+            }
+        );
     }
 
     public static string Summary(QuorumStatus quorum) =>
         $"Voters: {quorum.Working} of {quorum.Voters} working; the cluster survives "
-        + (quorum.FailuresTolerated is > 0 and var count ? Phrases.Count(count, "failure.", "failures.") : "no failure.");
+        + (
+            quorum.FailuresTolerated is > 0 and var count
+                ? Phrases.Count(count, "failure.", "failures.")
+                : "no failure."
+        );
 
     private static void Write(ClusterStatus status, Invocation run)
     {
@@ -54,12 +60,14 @@ internal static class VotersCommand
         }
 
         var voters = status.Nodes.Where(node => node.Voter).Select(node => node.Name);
-        run.Report.Line(status.Store == "no-quorum" ? "Quorum is lost. This is the last known state." : Summary(quorum));
+        run.Report.Line(
+            status.Store == "no-quorum" ? "Quorum is lost. This is the last known state." : Summary(quorum)
+        );
         run.Report.Line($"Voting: {string.Join(", ", voters)}");
         run.Report.Line($"Spares: {Phrases.OrNothing(string.Join(", ", quorum.Spares))}");
         run.Report.Line($"Setting: {quorum.Setting} (aiming for {quorum.Target})");
         run.Report.Line($"Replace after: {Durations.Format(TimeSpan.FromSeconds(quorum.ReplaceAfterSeconds))}");
-        if (quorum.Advice is { } advice)
-            run.Report.Line(advice);
+        foreach (var note in quorum.Obstacles.Append(quorum.Advice).OfType<string>().Distinct())
+            run.Report.Line(note);
     }
 }

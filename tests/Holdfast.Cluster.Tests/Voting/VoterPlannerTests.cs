@@ -32,7 +32,10 @@ public sealed class VoterPlannerTests
     [InlineData(null, 59.0)]
     [InlineData(null, double.NaN)]
     public void An_invalid_setting_is_refused(string? count, double? seconds) =>
-        Assert.Equal("voters.invalid", Assert.Throws<HoldfastException>(() => VoterPolicy.Default.Change(count, seconds)).Code);
+        Assert.Equal(
+            "voters.invalid",
+            Assert.Throws<HoldfastException>(() => VoterPolicy.Default.Change(count, seconds)).Code
+        );
 
     [Fact]
     public void Three_voters_do_not_become_four() => Assert.Null(new VotingScene("abc", "de").Down("e").Next());
@@ -58,7 +61,10 @@ public sealed class VoterPlannerTests
 
     [Fact]
     public void A_witness_gets_a_vote_before_a_member() =>
-        Assert.Equal("abw", new VotingScene("abc", "w").Change("w", node => node with { Kind = NodeKind.Witness }).Settle().Voters);
+        Assert.Equal(
+            "abw",
+            new VotingScene("abc", "w").Change("w", node => node with { Kind = NodeKind.Witness }).Settle().Voters
+        );
 
     [Fact]
     public void A_client_never_votes() =>
@@ -98,7 +104,9 @@ public sealed class VoterPlannerTests
 
         Assert.Null(Away().Change("a", node => node with { Intent = NodeIntent.Draining }).Next(Overdue));
         Assert.Null(Away().Set(settings => settings with { Stopped = true }).Next(Overdue));
-        Assert.NotNull(Away().Change("a", node => node with { Intent = NodeIntent.Draining, ShuttingDown = true }).Next(Overdue));
+        Assert.NotNull(
+            Away().Change("a", node => node with { Intent = NodeIntent.Draining, ShuttingDown = true }).Next(Overdue)
+        );
     }
 
     [Fact]
@@ -114,7 +122,9 @@ public sealed class VoterPlannerTests
     [Fact]
     public void A_learner_blocks_other_changes_until_it_is_given_up()
     {
-        var scene = new VotingScene("abc", "de").Change("d", node => node with { VoteOffer = new() }).WithMember("d", true);
+        var scene = new VotingScene("abc", "de")
+            .Change("d", node => node with { VoteOffer = new() })
+            .WithMember("d", true);
 
         Assert.Null(scene.Next(minutes: 4));
         Assert.NotNull(Assert.IsType<VoterStep.Release>(scene.Next(minutes: 5)).Problem);
@@ -158,7 +168,10 @@ public sealed class VoterPlannerTests
         Assert.Contains("one voter", new VotingScene("a", "b").Exclude("b").Warnings);
         Assert.Contains("node set c vote=none", new VotingScene("ab", "c").Exclude("c").Warnings);
         Assert.Contains("Bring node c back online", new VotingScene("ab", "c").Down("c").Warnings);
-        Assert.Contains("passes its vote to d now; otherwise that happens after 30 minutes", new VotingScene("abc", "d").Down("a").Warnings);
+        Assert.Contains(
+            "passes its vote to d now; otherwise that happens after 30 minutes",
+            new VotingScene("abc", "d").Down("a").Warnings
+        );
     }
 
     [Fact]

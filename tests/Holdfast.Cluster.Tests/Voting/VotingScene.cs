@@ -34,7 +34,10 @@ internal sealed class VotingScene
                 null
             )
             {
-                Members = [.. _isLearner.Select(one => new ObservedMember(one.Key.Value[0], one.Key, one.Value, false))],
+                Members =
+                [
+                    .. _isLearner.Select(one => new ObservedMember(one.Key.Value[0], one.Key, one.Value, false)),
+                ],
             },
         };
 
@@ -55,7 +58,8 @@ internal sealed class VotingScene
         return this;
     }
 
-    public VotingScene Exclude(string nodes) => Change(nodes, node => node with { Settings = new() { Vote = "never" } });
+    public VotingScene Exclude(string nodes) =>
+        Change(nodes, node => node with { Settings = new() { Vote = "never" } });
 
     public VotingScene Evict(string nodes) =>
         Change(nodes, node => node with { Intent = NodeIntent.Evicted, Voter = false });
@@ -88,7 +92,9 @@ internal sealed class VotingScene
     public VoterStep? Next(int minutes = 0, string? leaving = null) =>
         VoterPlanner.Next(
             View,
-            new VoterRoster(View).Failing(Scene.Noon).ToDictionary(node => node.Name, _ => TimeSpan.FromMinutes(minutes)),
+            new VoterRoster(View)
+                .Failing(Scene.Noon)
+                .ToDictionary(node => node.Name, _ => TimeSpan.FromMinutes(minutes)),
             Scene.Noon,
             leaving is null ? null : new(leaving)
         );

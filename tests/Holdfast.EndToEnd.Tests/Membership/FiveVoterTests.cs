@@ -17,7 +17,10 @@ public sealed class FiveVoterTests(FiveVoterTests.FiveNodes lab) : IClassFixture
         Assert.Contains("survives 2 failures", await lab.Cluster.CommandAsync(lab["a"], "cluster", "status"));
         var ledger = new LedgerWorkload(lab);
         await ledger.StartAsync();
-        await lab.Cluster.ApplyAsync(lab["a"], Declarations.Beating("beat", "10.77.0.101", more: "preferred-owners: [b]"));
+        await lab.Cluster.ApplyAsync(
+            lab["a"],
+            Declarations.Beating("beat", "10.77.0.101", more: "preferred-owners: [b]")
+        );
         await lab.OnlineAsync("beat");
 
         foreach (var pair in Names.SelectMany((one, index) => Names[(index + 1)..].Select(other => $"{one}{other}")))

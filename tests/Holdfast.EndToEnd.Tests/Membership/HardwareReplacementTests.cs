@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Holdfast.EndToEnd.Tests.Guides;
 using Holdfast.EndToEnd.Tests.Labs;
 using Holdfast.EndToEnd.Tests.Upgrades;
 using Holdfast.Lab.Clusters;
@@ -26,7 +25,10 @@ public sealed class HardwareReplacementTests
         {
             await lab.InitializeAsync();
             await ReplaceAllAsync(lab);
-            Assert.Contains($"etcd member ({version}.", (await lab.Cluster.TryCommandAsync(lab["d"], "doctor", "--json")).Output);
+            Assert.Contains(
+                $"etcd member ({version}.",
+                (await lab.Cluster.TryCommandAsync(lab["d"], "doctor", "--json")).Output
+            );
         }
         finally
         {
@@ -36,7 +38,7 @@ public sealed class HardwareReplacementTests
 
     private static async Task ReplaceAllAsync(ClusterFixture lab)
     {
-        var steps = new Guide("maintenance.md").TakeSteps("Replace hardware");
+        var steps = new Guides.Guide("maintenance.md").TakeSteps("Replace hardware");
         var ledger = new LedgerWorkload(lab);
         await ledger.StartAsync();
         List<long> incarnations = [];
@@ -48,7 +50,10 @@ public sealed class HardwareReplacementTests
             incarnations.Add((await lab.Cluster.NodeAsync(lab[added], added)).Number("incarnation"));
             await lab[added].ShellAsync(For(old, steps[0]));
             await lab.UntilAsync(
-                async () => await lab.Cluster.RoleAsync(lab[added], "ledger") is var role && role.Text("state") == "online" && role.Text("owner") != old,
+                async () =>
+                    await lab.Cluster.RoleAsync(lab[added], "ledger") is var role
+                    && role.Text("state") == "online"
+                    && role.Text("owner") != old,
                 $"the ledger has left {old}"
             );
             var output = await lab[added].ShellAsync(For(old, steps[1]));
@@ -60,7 +65,9 @@ public sealed class HardwareReplacementTests
 
         await ledger.ProgressAsync();
         var history = (await lab.Cluster.QueryAsync(lab["d"], "role", "show", "ledger")).GetProperty("history");
-        Assert.Empty(history.EnumerateArray().Select(decision => decision.Text("kind")).Except(["firstStart", "drain"]));
+        Assert.Empty(
+            history.EnumerateArray().Select(decision => decision.Text("kind")).Except(["firstStart", "drain"])
+        );
         foreach (var (name, incarnation) in "def".Zip(incarnations))
             Assert.Equal(incarnation, (await lab.Cluster.NodeAsync(lab["d"], $"{name}")).Number("incarnation"));
         await ledger.VerifyAsync();

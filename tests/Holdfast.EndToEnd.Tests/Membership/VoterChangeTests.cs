@@ -116,6 +116,11 @@ public sealed class VoterChangeTests : IAsyncLifetime
         Assert.Contains("Node d cannot vote", refusal, StringComparison.Ordinal);
         await Cluster.RefusedAsync(d, 4, "node.needed-for-quorum", "node", "revoke", "a", "--yes");
         await _lab.SaysAsync(d, "The cluster has one voter");
+        Assert.Contains(
+            "Node d cannot vote",
+            await Cluster.CommandAsync(d, "cluster", "voters"),
+            StringComparison.Ordinal
+        );
 
         await d.ShellAsync("umount --lazy /usr/bin/etcd");
         await _lab.VotersAsync(d, "ad");
@@ -167,6 +172,22 @@ public sealed class VoterChangeTests : IAsyncLifetime
             await Safety.CheckAsync(() => _lab.SaysAsync(host, "node.left-behind"));
     }
 
+    [ClusterFact]
+    public async Task A_node_that_joined_after_the_backup_recovers_and_another_survivor_follows()
+    {
+        var (a, b, c, d) = Hosts;
+        var e = _lab.Spare;
+        await Cluster.CommandAsync(a, "cluster", "voters", "3");
+        await Cluster.CommandAsync(a, "cluster", "backup", "/opt/beats/office.backup");
+        await Cluster.JoinAsync(e, through: a);
+        await _lab.SaysAsync(d, e.Address);
+        await Task.WhenAll(a.PowerOffAsync(), b.PowerOffAsync(), c.PowerOffAsync());
+
+        await Cluster.CommandAsync(e, "cluster", "recover", "--from", "/opt/beats/office.backup", "--yes");
+
+        await _lab.VotersAsync(d, "de");
+    }
+
     private static Task<string> AskAsync(LabHost from, LabHost asked, int port, string path) =>
         from.ShellAsync(
             $"""
@@ -175,5 +196,5 @@ public sealed class VoterChangeTests : IAsyncLifetime
             """
         );
 
-    private sealed class FourNodes() : ClusterFixture(["a", "b", "c", "d"], profile: "wan");
+    private sealed class FourNodes() : ClusterFixture(["a", "b", "c", "d"], ["e"], profile: "wan");
 }

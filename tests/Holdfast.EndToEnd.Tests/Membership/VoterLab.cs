@@ -27,20 +27,27 @@ internal static class VoterLab
         );
 
     public static Task UpAsync(this ClusterFixture lab, LabHost host) =>
-        lab.UntilAsync(async () => (await host.LookAsync("agent"))?.Text("state") == "member", $"{host.Name} has a lease");
+        lab.UntilAsync(
+            async () => (await host.LookAsync("agent"))?.Text("state") == "member",
+            $"{host.Name} has a lease"
+        );
 
     public static Task WithoutMemberAsync(this ClusterFixture lab, LabHost host) =>
         lab.UntilAsync(
             async () =>
                 host.Find(ProductProcess.Etcd).Count == 0
-                && (await host.RunAsync(["test", "-d", "/var/lib/holdfast/etcd/member"], ClusterFixture.Limit)).ExitCode != 0,
+                && (await host.RunAsync(["test", "-d", "/var/lib/holdfast/etcd/member"], ClusterFixture.Limit)).ExitCode
+                    != 0,
             $"{host.Name} has discarded its etcd member"
         );
 
     public static Task SaysAsync(this ClusterFixture lab, LabHost host, string text) =>
         lab.UntilAsync(
             async () =>
-                (await lab.Cluster.TryCommandAsync(host, "cluster", "status", "--json")).Output.Contains(text, StringComparison.Ordinal),
+                (await lab.Cluster.TryCommandAsync(host, "cluster", "status", "--json")).Output.Contains(
+                    text,
+                    StringComparison.Ordinal
+                ),
             $"the status on {host.Name} says: {text}"
         );
 }

@@ -33,7 +33,8 @@ internal sealed class EtcdModel(SimulationRun simulation, SimulatedCluster clust
 
     public static string AddressOf(string node) => $"10.0.0.{node[0] - 'a' + 1}";
 
-    public static bool IsReachable(SimulatedNode node) => node is { Agent: not null, Store.IsCut: false, Kernel.IsDead: false };
+    public static bool IsReachable(SimulatedNode node) =>
+        node is { Agent: not null, Store.IsCut: false, Kernel.IsDead: false };
 
     public bool HasData(string node) => _data.ContainsKey(node);
 
@@ -50,7 +51,10 @@ internal sealed class EtcdModel(SimulationRun simulation, SimulatedCluster clust
 
     public void Promote(ulong id)
     {
-        if (_members.FindIndex(member => member.Id == id && Runs(member)) is not (>= 0 and var index) || cluster.Health.IsDown)
+        if (
+            _members.FindIndex(member => member.Id == id && Runs(member)) is not (>= 0 and var index)
+            || cluster.Health.IsDown
+        )
             return;
         _members[index] = _members[index] with { IsLearner = false };
         Changed($"{_members[index].Name} is promoted");
@@ -153,6 +157,10 @@ internal sealed class EtcdModel(SimulationRun simulation, SimulatedCluster clust
             node.Agent?.Feed is { Trouble: null, Current.View: var view }
                 ? etcd.AskAsync(() => etcd.SurveyAsync(node, view))
                 : Task.FromResult<ObservedVoters?>(null);
+
+        // The model's leader is whichever voter runs.
+        public Task MoveLeaderAsync(ClusterView view, ObservedMember leader, CancellationToken cancellationToken) =>
+            Task.CompletedTask;
 
         public async Task RemoveAsync(ClusterView view, ObservedMember member, CancellationToken cancellationToken)
         {

@@ -55,6 +55,22 @@ internal sealed class VoterStorm
         return storm;
     }
 
+    /// <summary>Evicts all three voters at the same moment. Each eviction is safe alone.</summary>
+    /// <returns>How many succeeded.</returns>
+    public static int EvictAllAtOnce(long seed)
+    {
+        VoterStorm storm = null!;
+        SimulationRun.Play(seed, async simulation =>
+        {
+            storm = new(simulation, hidesFailures: false);
+            await storm.FoundAsync();
+            await simulation.Delay(TimeSpan.FromSeconds(10));
+            await Task.WhenAll(storm._cluster.Nodes.Values.Take(3).Select(node => storm.EvictAsync(node, false)));
+            await simulation.Until(storm.IsSettled, LongEnough, "a voter is left");
+        });
+        return storm.Evictions;
+    }
+
     private async Task RunAsync()
     {
         await FoundAsync();
@@ -276,9 +292,10 @@ internal sealed class VoterStorm
         var voters = roster.Voters.Select(node => node.Name.Value).ToList();
         var eligible = roster.Nodes.Count(node => !VoterRoster.IsExcluded(node));
         var excluded = roster.Voters.Count(VoterRoster.IsExcluded);
-        var isComplete = eligible < 3
-            ? voters.Count <= 3 && voters.Count - excluded == eligible
-            : voters.Count == (eligible < 5 ? 3 : 5) && excluded == 0;
+        var isComplete =
+            eligible < 3
+                ? voters.Count <= 3 && voters.Count - excluded == eligible
+                : voters.Count == (eligible < 5 ? 3 : 5) && excluded == 0;
         return isComplete
             && roster.Offered is null
             && _etcd.Members.All(member => !member.IsLearner)
