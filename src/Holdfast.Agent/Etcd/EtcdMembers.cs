@@ -12,7 +12,7 @@ internal sealed class EtcdMembers(LocalNode local, VoterSurvey survey) : IEtcdMe
 {
     private static readonly TimeSpan ConnectLimit = TimeSpan.FromSeconds(3);
 
-    /// <summary>Adds a learner in place of any member at its address, and returns its <c>--initial-cluster</c>.</summary>
+    /// <summary>Adds a learner in place of any member at its address. Returns its <c>--initial-cluster</c>.</summary>
     public static async Task<string> AnnounceAsync(
         EtcdCluster etcd,
         NodeName node,

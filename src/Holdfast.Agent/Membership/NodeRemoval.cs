@@ -25,7 +25,7 @@ internal sealed class NodeRemoval(NodeName self, ClusterOperations operations, V
     /// <summary>Passes the node's vote to a spare if there is one, condemns it, and removes its etcd member.</summary>
     /// <param name="isUrgent">Condemns it first, unless it is the only voter.</param>
     /// <returns>Whether its member is removed. Otherwise the coordinator removes it as soon as that is safe.</returns>
-    /// <exception cref="HoldfastException">Codes <c>node.needed-for-quorum</c>, <c>node.vote-not-passed</c>.</exception>
+    /// <exception cref="HoldfastException">The quorum needs the node, or its vote has not passed on.</exception>
     public async Task<bool> RemoveAsync(
         NodeName node,
         Revocation revoke,

@@ -20,7 +20,7 @@ internal sealed class VoterChanges(
     EventJournal journal
 )
 {
-    /// <summary>Equal for two views in which the same nodes vote, or are about to, and the same of them are up.</summary>
+    /// <summary>Equal for views in which the same nodes vote or are about to, and the same are up.</summary>
     public static string VotesOf(ClusterView view) =>
         string.Join(
             ' ',
@@ -77,7 +77,7 @@ internal sealed class VoterChanges(
         return true;
     }
 
-    /// <summary>Takes the leadership from a member that is to go. A new learner refuses a revoked leader's data.</summary>
+    /// <summary>Takes the leadership from a leftover. A new learner would refuse a revoked leader.</summary>
     public Task DeposeLeftoverAsync(ClusterView view, CancellationToken cancellationToken) =>
         new VoterRoster(view).Leftovers.FirstOrDefault(member => member.IsLeader) is { } leader
             ? members.MoveLeaderAsync(view, leader, cancellationToken)

@@ -370,7 +370,8 @@ internal sealed class ClusterOperations(NodeName self, ClusterRegistry registry,
     /// <exception cref="HoldfastException">Codes <c>voters.invalid</c>, <c>format.not-yet</c>.</exception>
     public async Task<string> SetVotersAsync(VotersRequest request, CancellationToken cancellationToken)
     {
-        VoterPolicy Next() => new VoterRoster(Situation().View).Policy.Change(request.Count, request.ReplaceAfterSeconds);
+        VoterPolicy Next() =>
+            new VoterRoster(Situation().View).Policy.Change(request.Count, request.ReplaceAfterSeconds);
         await UpdateSettingsAsync(settings => settings with { Voters = Next() }, cancellationToken);
         var policy = Next();
         var message = $"The number of voters is set to {(object?)policy.Count ?? "auto"}. "

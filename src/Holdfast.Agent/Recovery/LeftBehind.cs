@@ -99,8 +99,8 @@ internal sealed partial class LeftBehind(LocalNode local, NodeCondition conditio
     {
         // The new store may list this node without a vote: it was filled from records older than that vote.
         var (generation, store) = Known();
-        if (!Shows(store is null ? answer : answer with { Member = false }, local.Identity.ClusterId, generation, store))
-            return false;
+        var relevant = store is null ? answer : answer with { Member = false };
+        if (!Shows(relevant, local.Identity.ClusterId, generation, store)) return false;
         await LeaveAsync(
             $"Cluster {local.Identity.ClusterName} was recovered without this node: {address} is at generation "
                 + $"{answer.Generation}, but this node's data is from generation {generation}.",

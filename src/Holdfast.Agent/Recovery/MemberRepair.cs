@@ -110,7 +110,8 @@ internal sealed class MemberRepair(NodeContext node, LocalMember member, VoterCh
     {
         const string NoMajority =
             "It is repaired automatically once a majority of the voters works without it. If that cannot happen, run "
-            + "'holdfast cluster recover' on a voter with an intact copy, or 'holdfast cluster recover --from BACKUP' here.";
+            + "'holdfast cluster recover' on a voter with an intact copy, "
+            + "or 'holdfast cluster recover --from BACKUP' here.";
         try
         {
             if (node.Feed.Trouble is not null)

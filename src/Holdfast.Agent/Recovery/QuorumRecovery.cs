@@ -36,7 +36,8 @@ internal sealed class QuorumRecovery(LocalNode local, LocalMember etcdMember, Le
     public async Task<string> RecoverAsync(Func<string, Task> tell, CancellationToken cancellationToken, BackupSource? backup = null)
     {
         if (local is { Identity.Store: StoreKind.Postgres, Keys: { } trusted }) return await RecoverDatabaseAsync(new PostgresOptions { Address = PostgresAddress.Parse(trusted.LoadStoreAddress()) }, tell, cancellationToken);
-        if ((backup is null ? etcdMember.Supervisor : etcdMember.Launcher) is not { } etcd || local.Keys is not { } keys)
+        var supervisor = backup is null ? etcdMember.Supervisor : etcdMember.Launcher;
+        if (supervisor is not { } etcd || local.Keys is not { } keys)
             throw new HoldfastException(ErrorKind.Conflict, "recover.no-member", $"Node {local.Name} has no copy of the store.", $"Run this on a voter: {string.Join(", ", local.Identity.Voters)}."
                 + " If none is left, use 'holdfast cluster recover --from BACKUP' on a member.");
         if (etcdMember.Supervisor is null)

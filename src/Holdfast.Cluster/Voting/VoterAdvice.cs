@@ -34,8 +34,9 @@ public static class VoterAdvice
                 + AddVoter(view, roster, wall);
         if (roster is { IsManaged: true, CouldGrow: true })
         {
-            yield return $"The cluster has kept its {roster.Policy.Count} voters since the upgrade. With five, it would "
-                + "survive two failures. Run 'holdfast cluster voters auto' for five, or 'holdfast cluster voters 3'.";
+            yield return $"The cluster has kept its {roster.Policy.Count} voters since the upgrade. "
+                + "With five, it would survive two failures. "
+                + "Run 'holdfast cluster voters auto' for five, or 'holdfast cluster voters 3'.";
         }
     }
 

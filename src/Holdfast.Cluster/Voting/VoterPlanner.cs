@@ -4,10 +4,10 @@ using Holdfast.Cluster.Planning;
 
 namespace Holdfast.Cluster.Voting;
 
-/// <summary>Chooses the voters, one step at a time. Every step follows from the state, so any node can resume (ADR 176).</summary>
+/// <summary>Chooses the voters, one step at a time. Any node can resume from any state (ADR 176).</summary>
 public static class VoterPlanner
 {
-    /// <summary>How long a learner may take to catch up. etcd allows only one, so it blocks all other changes.</summary>
+    /// <summary>How long a learner may take to catch up. etcd allows only one, so it blocks other changes.</summary>
     public static readonly TimeSpan LearnerLimit = TimeSpan.FromMinutes(5);
 
     /// <summary>The next step; null when there is nothing to do now.</summary>

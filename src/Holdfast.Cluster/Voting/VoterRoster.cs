@@ -35,7 +35,7 @@ public sealed class VoterRoster(ClusterView view)
             IsInherited = true,
         };
 
-    /// <summary>Gets the node that changes the voters. Two may believe so at once, which only wastes a commit.</summary>
+    /// <summary>Gets the node that changes the voters. If two believe so, one of their commits fails.</summary>
     public NodeName? Coordinator => Voters.FirstOrDefault(node => view.IsThere(node.Name))?.Name;
 
     /// <summary>Gets the etcd members whose nodes should have none.</summary>

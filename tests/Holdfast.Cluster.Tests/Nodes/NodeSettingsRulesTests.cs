@@ -12,6 +12,7 @@ public sealed class NodeSettingsRulesTests
     {
         { Whole with { Description = new string('x', 201) }, "description has 201 characters; the limit is 200." },
         { Whole with { Description = "rack\n4" }, "description must be one line without control characters." },
+        { Whole with { Vote = "always" }, "vote is 'always'; it must be never, or not set." },
         { Whole with { Jobs = 0 }, "jobs is 0; it must be from 1 to 100." },
         { Whole with { Jobs = 101 }, "jobs is 101; it must be from 1 to 100." },
         { Whole with { Bandwidth = 1023 }, "bandwidth is 1023; it must be from 1024 to 1099511627776 bytes per second." },
