@@ -85,12 +85,15 @@ public static class VoterAdvice
         new(
             ErrorKind.Conflict,
             "node.needed-for-quorum",
-            quorum.Voters <= 1
-                ? $"Node {node} is the only voter, so its removal would destroy the cluster store."
-                : $"Removing node {node} would cost the quorum: only {quorum.Left} of the other "
-                    + $"{SpokenTime.Count(quorum.Voters - 1, "voter")} can vote.",
+            $"Node {node} cannot be removed, because {WhyNeeded(quorum)}.",
             hint
         );
+
+    private static string WhyNeeded(StoreQuorum quorum) =>
+        quorum.Voters <= 1
+            ? "it is the only voter: the cluster store would be destroyed"
+            : $"quorum would be lost: only {quorum.Left} of the other {SpokenTime.Count(quorum.Voters - 1, "voter")} "
+                + "can vote";
 
     private static string AddVoter(ClusterView view, VoterRoster roster, DateTimeOffset wall)
     {

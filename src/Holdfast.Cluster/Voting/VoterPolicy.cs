@@ -30,7 +30,7 @@ public sealed record VoterPolicy
             null => this,
             "auto" => this with { Count = null, IsInherited = false },
             "3" or "5" or "7" => this with { Count = count[0] - '0', IsInherited = false },
-            _ => throw Invalid($"'{count}' is not a valid number of voters.", "Use auto, 3, 5 or 7."),
+            _ => throw Invalid($"'{count}' is not a supported number", "Use auto, 3, 5 or 7."),
         };
         if (replaceAfterSeconds is not { } seconds)
             return next;
@@ -39,9 +39,9 @@ public sealed record VoterPolicy
             {
                 ReplaceAfter = TimeSpan.FromSeconds(Math.Round(seconds)),
             }
-            : throw Invalid("The time after which a voter is replaced is out of range.", "Use from 1m to 30d.");
+            : throw Invalid("the time after which a voter is replaced is out of range", "Use from 1m to 30d.");
     }
 
-    private static HoldfastException Invalid(string message, string hint) =>
-        new(ErrorKind.Invalid, "voters.invalid", message, hint);
+    private static HoldfastException Invalid(string cause, string hint) =>
+        new(ErrorKind.Invalid, "voters.invalid", $"The voter settings are invalid: {cause}.", hint);
 }
