@@ -1,8 +1,10 @@
 using Holdfast.Agent.Etcd;
-using Holdfast.Agent.Features;
+using Holdfast.Agent.Events;
+using Holdfast.Agent.Local;
 using Holdfast.Agent.Membership;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Voting;
+using Holdfast.Leash.Protocol;
 using Holdfast.Store;
 using Holdfast.Store.Etcd;
 
@@ -12,7 +14,16 @@ namespace Holdfast.Agent.Recovery;
 /// Detects that etcd cannot start with this node's data, and gives up the node's vote if the others have a majority.
 /// The node is then a spare like any other, and gets a new copy when it is chosen.
 /// </summary>
-internal sealed class MemberRepair(NodeContext node, LocalMember member, VoterChanges changes)
+internal sealed class MemberRepair(
+    LocalNode local,
+    NodeCondition condition,
+    AgentOptions options,
+    ILeash leash,
+    EventJournal journal,
+    TimeProvider time,
+    LocalMember member,
+    VoterChanges changes
+)
 {
     private const int SuspectFailures = 3;
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(2);
@@ -28,16 +39,11 @@ internal sealed class MemberRepair(NodeContext node, LocalMember member, VoterCh
         int? failuresAtTrial = null;
         while (true)
         {
-            await Task.Delay(Period, node.Time, cancellationToken);
-            if (
-                etcd.Failures < SuspectFailures
-                || !data.HasData
-                || IsReleased()
-                || node.Condition.LeftBehind is not null
-            )
+            await Task.Delay(Period, time, cancellationToken);
+            if (etcd.Failures < SuspectFailures || !data.HasData || IsReleased() || condition.LeftBehind is not null)
             {
-                if (_reported is not null && node.Condition.CopyProblem == _reported)
-                    node.Condition.CopyProblem = null;
+                if (_reported is not null && condition.CopyProblem == _reported)
+                    condition.CopyProblem = null;
                 (failuresAtTrial, _reported) = (null, null);
             }
             else if (failuresAtTrial is null)
@@ -45,7 +51,7 @@ internal sealed class MemberRepair(NodeContext node, LocalMember member, VoterCh
                 if (await StartsEmptyAsync(etcd, cancellationToken))
                     failuresAtTrial = etcd.Failures;
                 else
-                    await Task.Delay(TrialPause, node.Time, cancellationToken);
+                    await Task.Delay(TrialPause, time, cancellationToken);
             }
             else if (etcd.Failures > failuresAtTrial) // The cause has not gone away in the meantime.
             {
@@ -54,27 +60,27 @@ internal sealed class MemberRepair(NodeContext node, LocalMember member, VoterCh
         }
     }
 
-    private bool IsReleased() => node.Feed.Current?.View.Nodes.GetValueOrDefault(node.Name).Value is { Voter: false };
+    private bool IsReleased() => local.Feed.Current?.View.Nodes.GetValueOrDefault(local.Name).Value is { Voter: false };
 
     /// <summary>Rules out the program, the ports, the keys and the disk, without reading etcd's log or files.</summary>
     private async Task<bool> StartsEmptyAsync(EtcdSupervisor etcd, CancellationToken cancellationToken)
     {
-        var identity = FreshEtcd.IdentityOf(node.Local.Identity, generation: 0);
+        var identity = FreshEtcd.IdentityOf(local.Identity, generation: 0);
         var trial = new EtcdSupervisor(
             identity,
-            node.Local.Keys!,
-            node.Options.StateDirectory,
+            local.Keys!,
+            options.StateDirectory,
             etcd.Profile,
-            node.Leash,
-            node.Time,
-            node.Journal
+            leash,
+            time,
+            journal
         );
         var directory = Path.Combine(etcd.DataDirectory, "trial");
         await member.Turn.WaitAsync(cancellationToken);
         try
         {
             // A member that has just been restarted gets the time to fail again. Nothing restarts it meanwhile.
-            await Task.Delay(Period, node.Time, cancellationToken);
+            await Task.Delay(Period, time, cancellationToken);
             return !await etcd.IsRunningAsync(cancellationToken)
                 && EtcdPrerequisites.Find(identity.Address) is null
                 && await StartsAsync();
@@ -90,7 +96,7 @@ internal sealed class MemberRepair(NodeContext node, LocalMember member, VoterCh
             {
                 await trial.StartAsideAsync(directory, alone: false, cancellationToken);
                 await using var store = new EtcdClusterStore(trial.AsideOptions);
-                await ClusterFounding.WaitForStoreAsync(store, node.Time, TrialLimit, cancellationToken);
+                await ClusterFounding.WaitForStoreAsync(store, time, TrialLimit, cancellationToken);
                 return true;
             }
             catch (HoldfastException)
@@ -114,17 +120,17 @@ internal sealed class MemberRepair(NodeContext node, LocalMember member, VoterCh
             + "or 'holdfast cluster recover --from BACKUP' here.";
         try
         {
-            if (node.Feed.Trouble is not null)
+            if (local.Feed.Trouble is not null)
                 return NoMajority;
             var view = await changes.ObserveAsync(cancellationToken);
-            if (view.ObservedVoters is null || !StoreQuorum.Of(view, node.Name).Holds)
+            if (view.ObservedVoters is null || !StoreQuorum.Of(view, local.Name).Holds)
                 return NoMajority;
             if (!new VoterRoster(view).IsManaged)
                 return "Stop Holdfast on this node, move that directory away, and start Holdfast again.";
             data.MarkDamaged();
             await changes.TryAsync(
                 view,
-                new VoterStep.Release(node.Name, "its etcd data is damaged"),
+                new VoterStep.Release(local.Name, "its etcd data is damaged"),
                 cancellationToken
             );
             return "The member is being replaced, and the old data is kept.";
@@ -138,9 +144,9 @@ internal sealed class MemberRepair(NodeContext node, LocalMember member, VoterCh
     private void Report(EtcdSupervisor etcd, string next)
     {
         var problem =
-            $"The etcd data of node {node.Name} is damaged: etcd cannot start with {etcd.DataDirectory}. {next}";
+            $"The etcd data of node {local.Name} is damaged: etcd cannot start with {etcd.DataDirectory}. {next}";
         if (problem != _reported)
-            node.Journal.Add("etcd.damaged", problem);
-        node.Condition.CopyProblem = _reported = problem;
+            journal.Add("etcd.damaged", problem);
+        condition.CopyProblem = _reported = problem;
     }
 }

@@ -49,8 +49,17 @@ internal sealed class QuorumRecoveryFeature : IAgentFeature, IDisposable
             node.Logger<LeftBehind>()
         );
         _member = etcd.Member;
-        _repair = new MemberRepair(node, etcd.Member, membership.VoterChanges);
-        _search = new StoreSearch(node, _leftBehind);
+        _repair = new MemberRepair(
+            local,
+            condition,
+            node.Options,
+            node.Leash,
+            journal,
+            time,
+            etcd.Member,
+            membership.VoterChanges
+        );
+        _search = new StoreSearch(local, condition, node.Options, journal, time, _leftBehind);
         _recovery = new QuorumRecovery(
             local,
             etcd.Member,

@@ -1,5 +1,6 @@
 using System.Text;
-using Holdfast.Agent.Features;
+using Holdfast.Agent.Events;
+using Holdfast.Agent.Local;
 using Holdfast.Agent.Peers;
 using Holdfast.Cluster.Voting;
 using Holdfast.Linux.Files;
@@ -10,7 +11,14 @@ namespace Holdfast.Agent.Recovery;
 /// Asks the other nodes where the store is. The votes may have moved while this node was away, or the cluster may have
 /// been recovered on a node that did not vote.
 /// </summary>
-internal sealed class StoreSearch(NodeContext node, LeftBehind leftBehind)
+internal sealed class StoreSearch(
+    LocalNode local,
+    NodeCondition condition,
+    AgentOptions options,
+    EventJournal journal,
+    TimeProvider time,
+    LeftBehind leftBehind
+)
 {
     private const string Header = "version 1";
     private const int AskedAtOnce = 8;
@@ -19,7 +27,7 @@ internal sealed class StoreSearch(NodeContext node, LeftBehind leftBehind)
     private static readonly TimeSpan AskLimit = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan FirstAskLimit = TimeSpan.FromSeconds(1);
 
-    private readonly string _path = Path.Combine(node.Options.StateDirectory, "peers");
+    private readonly string _path = Path.Combine(options.StateDirectory, "peers");
     private int _next;
 
     /// <summary>Gets the addresses of the members and witnesses, as last known.</summary>
@@ -34,25 +42,25 @@ internal sealed class StoreSearch(NodeContext node, LeftBehind leftBehind)
     {
         if (!NonVoters().Any())
             return;
-        using var http = PeerClient.ForNode(node.Local.Keys!, FirstAskLimit);
+        using var http = PeerClient.ForNode(local.Keys!, FirstAskLimit);
         await LookAsync(http, NonVoters(), FirstAskLimit, cancellationToken);
     }
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        using var http = PeerClient.ForNode(node.Local.Keys!, AskLimit);
+        using var http = PeerClient.ForNode(local.Keys!, AskLimit);
         for (var round = 1; ; round++)
         {
-            await Task.Delay(Period, node.Time, cancellationToken);
-            if (node.Condition.LeftBehind is not null)
+            await Task.Delay(Period, time, cancellationToken);
+            if (condition.LeftBehind is not null)
                 continue;
-            if (node.Feed.Trouble is not null)
+            if (local.Feed.Trouble is not null)
             {
-                await LookAsync(http, node.Local.Identity.Voters.Union(Peers), AskLimit, cancellationToken);
+                await LookAsync(http, local.Identity.Voters.Union(Peers), AskLimit, cancellationToken);
                 continue;
             }
 
-            if (node.Local.Identity.Voter && round % RoundsPerHealthyLook == 0)
+            if (local.Identity.Voter && round % RoundsPerHealthyLook == 0)
                 await LookAsync(http, NonVoters(), AskLimit, cancellationToken);
         }
     }
@@ -62,7 +70,7 @@ internal sealed class StoreSearch(NodeContext node, LeftBehind leftBehind)
     {
         while (true)
         {
-            var state = node.Feed.Current;
+            var state = local.Feed.Current;
             string[] peers = state is null ? [] : [.. new VoterRoster(state.View).Nodes.Select(peer => peer.Address)];
             if (peers.Length > 0 && !peers.SequenceEqual(Peers))
             {
@@ -71,11 +79,11 @@ internal sealed class StoreSearch(NodeContext node, LeftBehind leftBehind)
                 Peers = peers;
             }
 
-            await node.Feed.WaitForNewsAsync(state, cancellationToken);
+            await local.Feed.WaitForNewsAsync(state, cancellationToken);
         }
     }
 
-    private IEnumerable<string> NonVoters() => Peers.Except(node.Local.Identity.Voters);
+    private IEnumerable<string> NonVoters() => Peers.Except(local.Identity.Voters);
 
     private async Task LookAsync(
         HttpClient http,
@@ -85,7 +93,7 @@ internal sealed class StoreSearch(NodeContext node, LeftBehind leftBehind)
     )
     {
         var others = addresses.Where(address =>
-            address != node.Local.Identity.Address && System.Net.IPAddress.TryParse(address, out _)
+            address != local.Identity.Address && System.Net.IPAddress.TryParse(address, out _)
         );
         if (others.Chunk(AskedAtOnce).ToList() is not [_, ..] groups)
             return;
@@ -99,27 +107,27 @@ internal sealed class StoreSearch(NodeContext node, LeftBehind leftBehind)
         {
             if (standing is null)
                 continue;
-            if (node.Local.Identity.Voter && await leftBehind.LeaveIfShownAsync(address, standing, cancellationToken))
+            if (local.Identity.Voter && await leftBehind.LeaveIfShownAsync(address, standing, cancellationToken))
                 return;
-            if (node.Feed.Trouble is not null && Follow(address, standing))
+            if (local.Feed.Trouble is not null && Follow(address, standing))
                 return;
         }
     }
 
     private bool Follow(string address, PeerStanding standing)
     {
-        var known = node.Local.Identity;
+        var known = local.Identity;
         if (standing is not { Quorate: true, Member: true, Voters: [_, ..] voters })
             return false;
         if (standing.ClusterId != known.ClusterId || standing.Generation < known.Generation)
             return false;
         if (voters.Order().SequenceEqual(known.Voters.Order()))
             return true;
-        node.Local.UseVoters(voters);
-        node.Local.Keep(before => before with { Voters = voters });
-        node.Journal.Add(
+        local.UseVoters(voters);
+        local.Keep(before => before with { Voters = voters });
+        journal.Add(
             "node.voters-found",
-            $"Node {node.Name} has learned from {address} that the voters are at {string.Join(", ", voters)}."
+            $"Node {local.Name} has learned from {address} that the voters are at {string.Join(", ", voters)}."
         );
         return true;
     }
