@@ -31,7 +31,8 @@ internal sealed class AuditTrail(Func<LocalNode?> node, EventJournal journal, Ti
     private const int ForgetEvery = 50;
 
     /// <summary>For when the store has no majority and never will: what cannot be recorded there is on record in this node's journal alone.</summary>
-    private static readonly string[] Recoveries = [AgentApi.Recover.Path, DisasterRecoveryApi.RestoreQuorum.Path];
+    private static readonly string[] Recoveries =
+        [AgentApi.Recover.Path, DisasterRecoveryApi.RestoreQuorum.Path, AgentApi.RenewExpiredCertificate.Path];
 
     /// <summary>Records a change, lets it be carried out, and records what came of it.</summary>
     public async Task FollowAsync(HttpContext http, RequestDelegate next, Caller caller, Contract? contract)
@@ -45,6 +46,11 @@ internal sealed class AuditTrail(Func<LocalNode?> node, EventJournal journal, Ti
         catch (HoldfastException) when (contract?.Path == LogApi.SupportBundle.Path)
         {
             // A bundle changes nothing and is needed most during an outage. This node's journal still records it.
+        }
+        catch (HoldfastException) when (node() is { } own && CertificateExpiry.FindStoreProblem(own) is { } expiry)
+        {
+            await NodeApi.ProblemAsync(http, expiry);
+            return;
         }
         catch (HoldfastException error)
         {

@@ -81,6 +81,7 @@ internal sealed class NodeRuntime : IAsyncDisposable
             new UpgradeFeature(node, etcd, leases, operations, membership, doctor, peers), new HealthFeature(node, leases, failsafe, membership, management), new BackupFeature(node, operations), new AccessFeature(node, operations), management,
             logs, new SupportFeature(node, logs, management, peers),
             new DiskFeature(node, _roles, peers),
+            new CertificateRecoveryFeature(node, etcd, operations, membership),
             new ServiceFeature(node, operations, peers),
             new HistoryFeature(node, operations, _roles, peers),
             new DeploymentFeature(node, operations, membership, doctor),

@@ -21,8 +21,19 @@ internal sealed class NodeCondition(LocalNode local)
     /// <summary>Gets or sets why the node API is not listening on the cluster address.</summary>
     public HoldfastException? AddressProblem { get; set; }
 
+    /// <summary>Gets that this node's certificate or its CA has expired, and what to do.</summary>
+    public string? Expired =>
+        CertificateExpiry.FindProblem(local) is { } expiry ? $"{expiry.Message} {expiry.Hint}" : null;
+
+    /// <summary>Gets or sets which other voters show an expired certificate while the store is unreachable.</summary>
+    public string? ExpiredVoters
+    {
+        get => local.Feed.Trouble is null ? null : field;
+        set;
+    }
+
     /// <summary>Gets why this node has no etcd member to talk to.</summary>
-    public string? MemberWaits => LockedOut ?? CopyProblem;
+    public string? MemberWaits => LockedOut ?? Expired ?? ExpiredVoters ?? CopyProblem;
 
     /// <summary>Refuses requests until the next agent starts.</summary>
     public void Suspend(string reason) => Suspended = reason;

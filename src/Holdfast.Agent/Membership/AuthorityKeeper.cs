@@ -49,6 +49,15 @@ internal sealed class AuthorityKeeper(LocalNode local, LeaseKeeper keeper, Certi
     private async Task FollowAsync(ClusterView view, NodeKeys keys, CancellationToken cancellationToken)
     {
         if (view.Authority is not { Value: var record } || !view.Nodes.TryGetValue(local.Name, out var own) || own.Value.Intent == NodeIntent.Evicted) return;
+        if (AuthorityExtension.Apply(record, keys.Authorities(), time.GetUtcNow()) is { } extended)
+        {
+            // The first voter's extension wins. Installing the record as it is would lock this node out again.
+            await local.Registry.PutAsync(
+                RegistryKeys.Authority, extended, RegistryJson.Default.AuthorityRecord,
+                view.Authority.Value.Revision, cancellationToken);
+            return;
+        }
+
         if (keys.InstallAuthorities(record)) journal.Add("authority.trusted", $"Node {local.Name} now trusts {(record.Trusted().Count() == 1 ? "only the new certificate authority" : "both certificate authorities")}.");
         if (SignerOf(keys) != record.Present.Fingerprint) await certificates.RenewAsync(cancellationToken);
         var said = view.Trusts.GetValueOrDefault(local.Name);

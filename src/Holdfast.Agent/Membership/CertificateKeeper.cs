@@ -4,6 +4,7 @@ using Holdfast.Agent.Leases;
 using Holdfast.Agent.Local;
 using Holdfast.Agent.Trust;
 using Holdfast.Cluster;
+using Holdfast.Cluster.Nodes;
 using Holdfast.Store;
 
 namespace Holdfast.Agent.Membership;
@@ -20,6 +21,7 @@ internal sealed class CertificateKeeper(LocalNode local, LeaseKeeper keeper, Adm
 
     private const double RenewAtRest = 1.0 / 3;
     private static readonly TimeSpan LookPeriod = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan UrgentPeriod = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan HearingTime = TimeSpan.FromSeconds(1);
     private readonly SemaphoreSlim _one = new(1, 1);
 
@@ -32,16 +34,23 @@ internal sealed class CertificateKeeper(LocalNode local, LeaseKeeper keeper, Adm
         var (former, since) = ((string?)null, 0L);
         while (!cancellationToken.IsCancellationRequested)
         {
-            await time.PauseAsync(LookPeriod, cancellationToken);
+            await time.PauseAsync(IsUrgent() ? UrgentPeriod : LookPeriod, cancellationToken);
             if (local.Keys is null || !keeper.Holds || local.Feed.Current is not { } state || !state.View.Nodes.TryGetValue(local.Name, out var record)) continue;
             try
             {
+                if (IsProvisional(record.Value))
+                {
+                    await RenewAsync(cancellationToken);
+                    continue;
+                }
+
                 if (record.Value.FormerFingerprint != former) (former, since) = (record.Value.FormerFingerprint, time.GetTimestamp());
                 if (former is not null && time.GetElapsedTime(since) >= Overlap) await FinishAsync(former, cancellationToken);
                 if (former is null && RestOfLife() < RenewAtRest) await RenewAsync(cancellationToken);
             }
             catch (Exception exception) when (exception is HoldfastException or CryptographicException or IOException)
             {
+                if (Trouble == exception.Message) continue;
                 Trouble = exception.Message;
                 journal.Add("certificate.not-renewed", $"The certificate of node {local.Name} could not be renewed: {exception.Message} Retrying.");
             }
@@ -62,7 +71,7 @@ internal sealed class CertificateKeeper(LocalNode local, LeaseKeeper keeper, Adm
             using var old = keys.LoadCertificate();
             using var certificate = await admission.SignAsync(keys.Request(local.Name), cancellationToken);
             // One that was still being replaced is not waited for.
-            await admission.ReplaceCertificateAsync(local.Name, record => record with
+            await admission.ReplaceCertificateAsync(local.Name, record => RequireMember(record) with
             {
                 CertificateFingerprint = certificate.GetCertHashString(HashAlgorithmName.SHA256), CertificateSerial = certificate.SerialNumber,
                 FormerFingerprint = old.GetCertHashString(HashAlgorithmName.SHA256), FormerSerial = old.SerialNumber,
@@ -77,6 +86,23 @@ internal sealed class CertificateKeeper(LocalNode local, LeaseKeeper keeper, Adm
         {
             _one.Release();
         }
+    }
+
+    /// <summary>A new serial number would let an evicted node back into etcd.</summary>
+    private static NodeRecord RequireMember(NodeRecord record) =>
+        record.Intent == NodeIntent.Evicted ? throw RenewalRules.Revoked(record.Name) : record;
+
+    /// <summary>Whether this node has, or may soon get, a certificate that the other agents do not accept.</summary>
+    private bool IsUrgent() =>
+        NodeCertificates.Of(local.Keys, null).Any(one =>
+            one.Kind != "door" && one.Expires - time.GetUtcNow() <= ClusterAuthority.ProvisionalLifetime);
+
+    /// <summary>Whether the certificate was signed offline in place of a registered one.</summary>
+    private bool IsProvisional(NodeRecord record)
+    {
+        using var own = local.Keys!.LoadCertificate();
+        return !record.IsCertificate(ClusterAuthority.FingerprintOf(own))
+            && record.Serials().Contains(own.SerialNumber);
     }
 
     /// <summary>The part of the certificate's life that is left.</summary>

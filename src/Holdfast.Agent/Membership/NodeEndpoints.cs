@@ -1,10 +1,12 @@
 using Holdfast.Agent.Events;
 using Holdfast.Agent.Failsafe;
 using Holdfast.Agent.Features;
+using Holdfast.Agent.Local;
 using Holdfast.Agent.Operations;
 using Holdfast.Agent.Peers;
 using Holdfast.Agent.Resources.Drbd;
 using Holdfast.Cluster.Nodes;
+using Holdfast.Contracts.Formatting;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.ReplicatedDisks;
 using Microsoft.AspNetCore.Http;
@@ -87,10 +89,27 @@ internal sealed class NodeEndpoints(
         return $"Node {http.Node()} is confirmed down; its roles can start on other nodes.";
     }
 
-    private Task<string> RenewAsync(HttpContext http)
+    private async Task<string> RenewAsync(HttpContext http)
     {
         var node = operations.FindNode(http.Node()).Value;
-        return clientFor(node)?.RenewAsync(node, http.RequestAborted) ?? certificates.RenewAsync(http.RequestAborted);
+        if (clientFor(node) is not { } peer)
+            return await certificates.RenewAsync(http.RequestAborted);
+        try
+        {
+            return await peer.RenewAsync(node, http.RequestAborted);
+        }
+        catch (HoldfastException error) when (error.Kind == ErrorKind.Unavailable)
+        {
+            if (await PeerExpiry.FindAsync(node.Address, node.ApiPort, http.RequestAborted) is not { } end)
+                throw;
+            throw new HoldfastException(
+                ErrorKind.Unavailable,
+                CertificateExpiry.Code,
+                $"The certificate of node {node.Name} expired at {Phrases.Instant(end)}.",
+                $"To renew it, {CertificateExpiry.TokenAdvice(node.Name.Value)}",
+                error
+            );
+        }
     }
 
     // The settings have a reader of their own, which accepts sizes as text and reports every mistake.

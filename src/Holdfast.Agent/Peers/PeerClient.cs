@@ -105,7 +105,12 @@ internal sealed class PeerClient : IPeers, IDisposable
     public static async Task<bool> SaysReplacedAsync(NodeKeys keys, string address, CancellationToken cancellationToken)
     {
         using var curious = new SocketsHttpHandler { UseProxy = false };
-        AuthorityTrust.Judge(curious.SslOptions, (shown, _) => !AuthorityTrust.IsGood(shown, keys.Authorities()));
+        AuthorityTrust.Judge(curious.SslOptions, (shown, _) =>
+        {
+            // Not by its validity: a CA that has expired here and was extended there has not been replaced.
+            using var certificate = new X509Certificate2(shown);
+            return !keys.Authorities().Any(authority => ClusterAuthority.HasSigned(authority, certificate));
+        });
         using var http = new HttpClient(curious);
         try
         {

@@ -62,10 +62,19 @@ internal sealed class MemberStart(LocalNode local, NodeCondition condition, Loca
                     return false;
                 }
 
+                if (condition.Expired is { } expired)
+                {
+                    Tell("node.certificate-expired", expired); // The others' silence says nothing about them.
+                    return false;
+                }
+
                 List<MarkSighting> sightings = [.. answers.Select(answer => new MarkSighting(answer.Standing.CopyMark, answer.Standing.Quorate))];
                 var isEmpty = !Directory.Exists(Path.Combine(etcd.DataDirectory, "member"));
                 switch (CopyFreshness.Judge(mark.Own, local.Identity.Voters.Length, sightings, mark.OfThisBoot, isEmpty))
                 {
+                    case CopyVerdict.Unproven when condition.ExpiredVoters is { } voters:
+                        Tell("node.copy-unproven", voters);
+                        return false;
                     case CopyVerdict.Unproven:
                         condition.CopyProblem = $"Node {local.Name} does not vote yet: no reachable node can confirm that its copy of the cluster store is current. Bring another voter back online. If they are permanently lost: holdfast cluster recover";
                         if (time.GetElapsedTime(_since) > Patience) Tell("node.copy-unproven", condition.CopyProblem);

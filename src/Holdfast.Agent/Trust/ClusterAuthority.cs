@@ -18,6 +18,12 @@ internal sealed class ClusterAuthority(X509Certificate2 certificate, ECDsa key)
     /// <summary>Gets how long a node's certificate is valid from its signing.</summary>
     public static TimeSpan NodeLifetime { get; } = TimeSpan.FromDays(1825);
 
+    /// <summary>Gets how long a certificate that was signed without quorum is valid.</summary>
+    public static TimeSpan ProvisionalLifetime { get; } = TimeSpan.FromDays(7);
+
+    /// <summary>Gets how long before its end a replacement is due. An expired CA is extended by as much.</summary>
+    public static TimeSpan ReplacementPeriod { get; } = TimeSpan.FromDays(180);
+
     /// <summary>Gets the authority's certificate, without its key.</summary>
     public X509Certificate2 Certificate => certificate;
 
@@ -55,6 +61,37 @@ internal sealed class ClusterAuthority(X509Certificate2 certificate, ECDsa key)
     public static bool HasSigned(X509Certificate2 authority, X509Certificate2 certificate) =>
         certificate.Extensions.OfType<X509AuthorityKeyIdentifierExtension>().FirstOrDefault()?.KeyIdentifier is { } named
         && authority.Extensions.OfType<X509SubjectKeyIdentifierExtension>().FirstOrDefault()?.SubjectKeyIdentifierBytes is { } own && named.Span.SequenceEqual(own.Span);
+
+    /// <summary>
+    /// The same CA with a later end. Name and key stay, so it verifies what the expired one has signed, and what
+    /// another voter's extension signs.
+    /// </summary>
+    public ClusterAuthority Extend(DateTimeOffset now)
+    {
+        var request = new CertificateRequest(certificate.SubjectName, key, HashAlgorithmName.SHA256);
+        foreach (var extension in certificate.Extensions) request.CertificateExtensions.Add(extension);
+        return new(request.CreateSelfSigned(certificate.NotBefore.ToUniversalTime(), now + ReplacementPeriod), key);
+    }
+
+    /// <summary>
+    /// Signs a node's certificate again for a few days. The serial number stays, so that a revocation which this node
+    /// has not heard of also applies to the new certificate.
+    /// </summary>
+    public X509Certificate2 SignProvisional(X509Certificate2 expired, DateTimeOffset now)
+    {
+        var request = new CertificateRequest(expired.SubjectName, expired.PublicKey, HashAlgorithmName.SHA256);
+        foreach (var extension in expired.Extensions.Where(one => one is not X509AuthorityKeyIdentifierExtension))
+            request.CertificateExtensions.Add(extension);
+        request.CertificateExtensions.Add(
+            X509AuthorityKeyIdentifierExtension.CreateFromCertificate(certificate, true, false));
+        return request.Create(
+            certificate.SubjectName, X509SignatureGenerator.CreateForECDsa(key),
+            certificate.NotBefore.ToUniversalTime(), now + ProvisionalLifetime, expired.SerialNumberBytes.Span);
+    }
+
+    /// <summary>Whether two certificates are for the same key.</summary>
+    public static bool HaveSameKey(X509Certificate2 one, X509Certificate2 other) =>
+        one.PublicKey.ExportSubjectPublicKeyInfo().SequenceEqual(other.PublicKey.ExportSubjectPublicKeyInfo());
 
     /// <summary>The private key, PKCS #8: to be sealed, never written plain.</summary>
     public byte[] ExportKey() => key.ExportPkcs8PrivateKey();
@@ -96,7 +133,10 @@ internal sealed class ClusterAuthority(X509Certificate2 certificate, ECDsa key)
         var list = new CertificateRevocationListBuilder();
         foreach (var serial in serials) list.AddEntry(Convert.FromHexString(serial), now);
         using var issuer = certificate.HasPrivateKey ? new X509Certificate2(certificate) : certificate.CopyWithPrivateKey(key);
-        return new(serials, PemEncoding.WriteString("X509 CRL", list.Build(issuer, serials.Length + 1, certificate.NotAfter, HashAlgorithmName.SHA256)));
+        // A list cannot end before it begins, and the CA may have expired.
+        var until = new[] { certificate.NotAfter.ToUniversalTime(), now + ReplacementPeriod }.Max();
+        var signed = list.Build(issuer, serials.Length + 1, until, HashAlgorithmName.SHA256, thisUpdate: now);
+        return new(serials, PemEncoding.WriteString("X509 CRL", signed));
     }
 
     /// <summary>The public key that a certificate request is for, and was signed with.</summary>

@@ -185,7 +185,8 @@ internal sealed class NodeKeys(string directory)
 
     private sealed record CachedAuthorities(DateTime Written, X509Certificate2Collection All);
 
-    private void WriteAuthorities(string pem)
+    /// <summary>Replaces the trusted authorities.</summary>
+    public void WriteAuthorities(string pem)
     {
         Write(AuthorityFile, pem);
         Volatile.Write(ref _authorities, null); // Two writes may come within one tick of the file's time.

@@ -42,7 +42,12 @@ internal sealed class AuthorityReplacement(LocalNode local, LocalMember etcdMemb
     public async Task<string> RunAsync(Func<string, Task> tell, CancellationToken cancellationToken)
     {
         var keys = RequireKeys();
-        await tell(AuthorityChange.IsUnderWay(fleet.View) ? "resuming the unfinished replacement" : await BeginAsync(keys, cancellationToken));
+        if (CertificateExpiry.FindStoreProblem(local) is { } expiry) throw expiry;
+        // After an extension the members trust different certificates of one CA, which is no unfinished replacement.
+        var isDue = fleet.View.Authority?.Value is { Next: null, Former: null }
+            && keys.Authority().NotAfter - time.GetUtcNow() < ClusterAuthority.ReplacementPeriod;
+        var isResumed = !isDue && AuthorityChange.IsUnderWay(fleet.View);
+        await tell(isResumed ? "resuming the unfinished replacement" : await BeginAsync(keys, cancellationToken));
         var since = time.GetTimestamp();
         while (true)
         {

@@ -25,6 +25,12 @@ public static class AgentApi
     public static Contract<IAsyncEnumerable<ProgressLine>> Recover =>
         new(Group, "POST /recover", Configures, [], "Restores quorum without the lost voters.");
 
+    public static Contract<RenewExpiredRequest, IAsyncEnumerable<ProgressLine>> RenewExpiredCertificate =>
+        new(Group, "POST /renew-expired-certificate", Configures, [], "Renews this node's expired certificate.")
+        {
+            HidesBody = true,
+        };
+
     public static Contract<MoveStoreRequest, IAsyncEnumerable<ProgressLine>> MoveStore =>
         new(Group, "POST /move-store", Configures, [], "Moves a single-node cluster to a shared store.")
         {

@@ -29,6 +29,7 @@ namespace Holdfast.Contracts.Nodes;
 [JsonSerializable(typeof(Logs.SavedSupportBundle))]
 [JsonSerializable(typeof(CreateClusterRequest))]
 [JsonSerializable(typeof(JoinRequest))]
+[JsonSerializable(typeof(RenewExpiredRequest))]
 [JsonSerializable(typeof(ProgressLine))]
 [JsonSerializable(typeof(TokenRequest))]
 [JsonSerializable(typeof(TokenResponse))]

@@ -24,14 +24,18 @@ internal static class JoinCommand
             token, address, node, witness, client,
         }.Does(async (run, cancellationToken) =>
         {
-            var given = run.Get(token);
-            // Standard input keeps the secret out of the process list.
-            var secret = given == "-" ? (await run.Surroundings.In.ReadLineAsync(cancellationToken))?.Trim() ?? "" : given;
-            if (secret.Length == 0) throw new UsageException("token-missing", "The token is empty.", "Create one on a cluster node: holdfast cluster token.");
-
+            var secret = await ReadTokenAsync(run.Get(token), run.Surroundings.In, cancellationToken);
             var request = new JoinRequest(secret, run.Get(node) ?? Arguments.HostName(), run.Get(address) ?? throw Arguments.AddressMissing(), run.Get(witness), run.Get(client));
             if (request.Client) run.Report.Warn(ClientWarning);
             await ProgressView.FollowAsync(run.Report, "Joining…", run.Agent.FollowAsync(AgentApi.Join, request, cancellationToken), cancellationToken);
         });
+    }
+
+    /// <summary>Reads the token '-' from standard input, which keeps the secret out of the process list.</summary>
+    public static async Task<string> ReadTokenAsync(string given, TextReader input, CancellationToken cancellationToken)
+    {
+        var secret = given == "-" ? (await input.ReadLineAsync(cancellationToken))?.Trim() ?? "" : given;
+        return secret.Length > 0 ? secret : throw new UsageException(
+            "token-missing", "The token is empty.", "Create one on a cluster node: holdfast cluster token.");
     }
 }

@@ -25,7 +25,7 @@ internal static class NodeCommands
         UpgradeCommands.ForNode(),
         Act("evict", () => NodesApi.Evict, "Permanently remove a node from the cluster.", "Evict {0}? Its roles will fail over, and it must join again to return.", NodePreviews.EvictAsync),
         Act("revoke", () => NodesApi.Revoke, "Evict a compromised node and rotate the cluster key.", "Revoke {0}? Its roles will fail over, secrets will be re-encrypted with a new key, and it must join again to return.", NodePreviews.RevokeAsync),
-        Act("renew-certificate", () => NodesApi.RenewCertificate, "Renew a node's certificate now, without downtime. Certificates also renew automatically."),
+        RenewCertificateCommand.Create(),
         Act("confirm-down", () => NodesApi.ConfirmDown, "Confirm that a node is powered off (manual fencing), so that other nodes can take over its disks.",
             "Is {0} powered off? If it is still running, taking over its disks can corrupt them.", NodePreviews.ConfirmDownAsync),
     };

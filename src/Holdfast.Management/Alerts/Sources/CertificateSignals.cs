@@ -35,6 +35,8 @@ public static class CertificateSignals
                 $"Start {node} and run 'holdfast node renew-certificate {node}'. If that fails, run 'holdfast doctor' on the node."),
         };
         var (left, isShared) = (certificate.Expires - now, certificate.Kind is "authority" or "console");
+        if (certificate.Kind is "authority" or "node" && left <= TimeSpan.Zero)
+            hint = $"Run 'holdfast doctor' as root on {node}, which names the command that renews it.";
         return new AlertSignal
         {
             Trigger = AlertTrigger.CertificateExpiring, Subject = isShared ? $"certificate:{certificate.Kind}" : $"certificate:{node}/{certificate.Kind}",
