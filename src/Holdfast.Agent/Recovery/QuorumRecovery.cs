@@ -50,7 +50,7 @@ internal sealed class QuorumRecovery(LocalNode local, LocalMember etcdMember, Le
         var copy = Path.Combine(options.StateDirectory, "recovery");
         try
         {
-            var old = backup?.Records ?? await ReadCopyAsync(etcd, copy, cancellationToken);
+            var old = backup?.Records ?? await ReadCopyAsync(etcd, copy, time, cancellationToken);
             var origin = backup is null ? "this node's copy of the store" : "a configuration backup";
             var view = ViewBuilder.From(old);
             var settings = view.Settings ?? throw new HoldfastException(ErrorKind.Unavailable, "recover.empty", "This node's copy of the store contains no cluster.", "Recover on another voter, or create a new cluster and restore a backup into it.");
@@ -125,6 +125,7 @@ internal sealed class QuorumRecovery(LocalNode local, LocalMember etcdMember, Le
     /// <param name="emptyIsLost">A sole voter that has lost its copy starts an empty store, which responds.</param>
     private async Task RequireLostAsync(CancellationToken cancellationToken, bool emptyIsLost = false)
     {
+        if (CertificateExpiry.FindStoreProblem(local) is { } expiry) throw expiry; // No store would accept this node.
         var since = time.GetTimestamp();
         do
         {
@@ -163,7 +164,9 @@ internal sealed class QuorumRecovery(LocalNode local, LocalMember etcdMember, Le
         }
     }
 
-    private async Task<StoreView> ReadCopyAsync(EtcdSupervisor etcd, string copy, CancellationToken cancellationToken)
+    /// <summary>Reads a stopped member's records from a copy of its data, which the caller deletes.</summary>
+    public static async Task<StoreView> ReadCopyAsync(
+        EtcdSupervisor etcd, string copy, TimeProvider time, CancellationToken cancellationToken)
     {
         if (Directory.Exists(copy)) Directory.Delete(copy, recursive: true);
         Copy(etcd.DataDirectory, copy);
