@@ -18,6 +18,8 @@ internal sealed class StoreCheck : ICheck
     {
         var local = context.Node;
         if (local.Identity.Store == StoreKind.Embedded) return [context.Ok(Name, "The cluster store is a local file.")];
+        if (CertificateExpiry.FindStoreProblem(local) is { } expiry)
+            return [context.Problem(Name, $"The cluster store accepts no connection. {expiry.Message}", expiry.Hint!)];
         List<Finding> findings = [];
         if (local.Feed.Trouble is { } trouble) findings.Add(context.Problem(Name, $"The cluster store is unreachable: {trouble}", local.EtcdOptions is null ? "Check the database and the network connection to it." : "Bring a node or the witness back online: quorum needs a majority of voters."));
         else if (local.Feed.Current is { } state)
