@@ -19,7 +19,7 @@ needs_of() {
         needs+=("${console_needs[@]}" "${volume_needs[@]}" "${database_needs[@]}" "${sync_needs[@]}" "${disk_needs[@]}")
         ;;
       cluster) needs+=("${type_needs[@]}" "${clock_needs[@]}") ;;
-      membership) needs+=("${type_needs[@]}" "${deploy_needs[@]}" "${console_needs[@]}" sqlite3) ;;
+      membership) needs+=("${type_needs[@]}" "${deploy_needs[@]}" "${console_needs[@]}" "${clock_needs[@]}" sqlite3) ;;
       resources) needs+=("${type_needs[@]}" "${recovery_needs[@]}" "${machine_needs[@]}" rsync) ;;
       hosts) needs+=("${container_needs[@]}") ;;
       jobs) needs+=("${clock_needs[@]}" "${disk_needs[@]}" rclone) ;;

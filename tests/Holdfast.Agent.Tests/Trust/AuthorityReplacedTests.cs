@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Holdfast.Agent.Peers;
 using Holdfast.Agent.Trust;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Trust;
@@ -84,6 +85,39 @@ public sealed class AuthorityReplacedTests : IDisposable
 
         client.TargetHost = "another.example";
         Assert.False(await ConnectsAsync(client, fresh)); // Who signed it is not all that counts.
+    }
+
+    [Fact]
+    public async Task A_node_that_extended_the_expired_authority_is_not_asked_whether_it_was_replaced()
+    {
+        var expired = ClusterAuthority.Create("shop", Now.AddYears(-11));
+        _keys.WriteAuthorities(expired.Certificate.ExportCertificatePem());
+
+        Assert.False(await SaysReplacedAsync(expired.Extend(Now)));
+        Assert.True(await SaysReplacedAsync(_new));
+    }
+
+    /// <summary>Asks a node that answers "replaced" to everything.</summary>
+    private async Task<bool> SaysReplacedAsync(ClusterAuthority itsAuthority)
+    {
+        using var shown = WithKey(itsAuthority);
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        var serving = ServeAsync();
+        var answer = await PeerClient.SaysReplacedAsync(_keys, listener.LocalEndpoint.ToString()!, default);
+        await Task.WhenAny(serving);
+        return answer;
+
+        async Task ServeAsync()
+        {
+            using var accepted = await listener.AcceptTcpClientAsync();
+            await using var server = new SslStream(accepted.GetStream());
+            await server.AuthenticateAsServerAsync(shown);
+            _ = await server.ReadAsync(new byte[4096]);
+            var body = """{"type":"","title":"","status":403,"detail":"","code":"token.authority-replaced"}""";
+            var head = $"HTTP/1.1 403 Forbidden\r\nContent-Length: {body.Length}\r\n\r\n";
+            await server.WriteAsync(System.Text.Encoding.UTF8.GetBytes(head + body));
+        }
     }
 
     private static async Task<bool> ConnectsAsync(SslClientAuthenticationOptions client, X509Certificate2 shown)

@@ -49,6 +49,16 @@ public sealed class CertificateSignalsTests
         Assert.Equal(("certificate:b/node", "node:b"), (signal.Subject, Assert.Single(signal.Related)));
     }
 
+    [Theory]
+    [InlineData("node")]
+    [InlineData("authority")]
+    public void An_expired_certificate_is_not_told_to_renew_online(string kind)
+    {
+        var signal = Assert.Single(CertificateSignals.Of("b", [new(kind, Now.AddDays(-1))], withAuthority: true, Now));
+
+        Assert.Contains("'holdfast doctor' as root on b", signal.Hint, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void The_authority_of_all_is_told_once_and_a_door_by_each_node()
     {
