@@ -101,7 +101,7 @@ internal sealed class CertificateRecoveryFeature(
             node.Condition.ExpiredVoters =
                 expired.Length == 0
                     ? null
-                    : $"The cluster store is unreachable, and the certificates of other voters have expired ({expired}). "
+                    : $"The store is unreachable, and the certificates of other voters have expired ({expired}). "
                         + "Run 'holdfast node renew-certificate NODE --offline' as root on each of them.";
         }
     }
