@@ -137,9 +137,13 @@ internal static class FailbackPlanner
         ClusterLayout cluster,
         IReadOnlyList<RepairedVolume> volumes
     ) =>
-        from standIn in volumes.Select(one => one.Failback.StandIn)
+        from failback in volumes.Select(one => one.Failback)
+        let standIn = failback.StandIn
         let declared = cluster.Volumes.FirstOrDefault(volume => volume.Id == standIn.Volume.Id)
         from job in standIn.PausedJobs.Concat(declared?.BackupJobs ?? [])
+
+        // An image job of the lost disk would save that disk's old data as the newest.
+        where failback.Declared.Device == standIn.Original.Device || !standIn.PausedJobs.Contains(job)
         group job by standIn.Volume.Role into jobs
         select KeyValuePair.Create(BackupsPrefix + jobs.Key, string.Join(',', jobs.Distinct()));
 

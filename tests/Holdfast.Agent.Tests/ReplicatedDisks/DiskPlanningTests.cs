@@ -128,8 +128,13 @@ public sealed class DiskPlanningTests
     public void A_role_cannot_name_a_missing_disk_or_bypass_replication(string device, int problems)
     {
         var view = DiskScene.With(ReplicaState.Current, ReplicaState.Current, device).View;
+        var role = view.Roles[new("files")].Value;
 
-        Assert.Equal(problems, ReplicatedDiskRelations.Validate(view.Roles[new("files")].Value, view).Count());
+        var found = ReplicatedDiskRelations
+            .Validate(role, view)
+            .Concat(StorageChanges.Validate(null, role, view, [role]));
+
+        Assert.Equal(problems, found.Count());
     }
 
     [Theory]
