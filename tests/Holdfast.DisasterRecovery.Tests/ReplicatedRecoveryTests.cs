@@ -112,6 +112,23 @@ public sealed class ReplicatedRecoveryTests
         Assert.Null(await SurveyAsync(null));
     }
 
+    [Fact]
+    public async Task A_resumed_rebuild_takes_over_only_the_disk_that_it_planned()
+    {
+        var planned = (await SurveyAsync(null))!.Disk!;
+        _cluster.Command(DiskApi.Schedule, (_, _) => { });
+        _cluster.Command(DiskApi.SetRate, (_, _) => { });
+        await planned.CreateAsync(_cluster, default);
+        _disks.Add(Disk("x", "y"));
+        await planned.CreateAsync(_cluster, default);
+        _disks[0] = Disk("x", "z");
+
+        var error = await Assert.ThrowsAsync<HoldfastException>(() => planned.CreateAsync(_cluster, default));
+
+        Assert.Equal("recover.target-refused", error.Code);
+        Assert.Equal(["data"], _created);
+    }
+
     [Theory]
     [InlineData("db/data=x:/dev/sdb")]
     [InlineData("db/data=sdb")]

@@ -41,7 +41,9 @@ internal sealed class ReservationCheck(PlannerLoop planner) : ICheck
     {
         // Only the owner is logged in.
         if (DiskSource.Parse(device) is DiskSource.Iscsi(var lun))
-            return await IscsiInitiator.WhyUnreachableAsync(lun, TimeProvider.System, cancellationToken) is { } cause ? $"cannot reach {lun.Portal} ({cause})" : null;
+            return await IscsiInitiator.WhyUnreachableAsync(lun, TimeProvider.System, cancellationToken) is { } cause
+                ? $"cannot reach {lun.Portal} ({cause})"
+                : null;
         if (await BlockDevices.FindAsync(device, cancellationToken) is not { } path) return "cannot find the device";
         try
         {

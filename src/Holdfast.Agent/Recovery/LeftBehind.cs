@@ -33,7 +33,8 @@ internal sealed partial class LeftBehind(LocalNode local, NodeCondition conditio
         var mark = state is null ? etcdMember.Mark?.SeenOf(asking) : member && state.View.Leases.TryGetValue(new NodeName(asking), out var lease) ? lease.Value.CopyMark : null;
         // A replacement may have joined under the name of the machine that asks.
         var isSameMachine = Gate.NodeOf(state?.View, certificate)?.Value == asking;
-        return new(local.Identity.ClusterId, generation, store, state is not null && local.Feed.Trouble is null, member && isSameMachine, mark ?? 0,
+        return new(local.Identity.ClusterId, generation, store, state is not null && local.Feed.Trouble is null,
+            member && isSameMachine, mark ?? 0,
             member && isSameMachine ? local.Identity.Voters : null);
     }
 
@@ -141,7 +142,8 @@ internal sealed partial class LeftBehind(LocalNode local, NodeCondition conditio
         if (heard.ReplacedAt is not null || heard.Answers.Count > 0) condition.LockedOut = Explain(heard.ReplacedAt);
     }
 
-    public Task<PeerStanding?> AskOneAsync(HttpClient http, string address, TimeSpan limit, CancellationToken cancellationToken)
+    public Task<PeerStanding?> AskOneAsync(
+        HttpClient http, string address, TimeSpan limit, CancellationToken cancellationToken)
     {
         var uri = new UriBuilder("https", address, local.Identity.ApiPort, "v1/peer/standing") { Query = $"node={Uri.EscapeDataString(local.Name.Value)}" }.Uri;
         return PeerClient.TryGetAsync(http, uri, PeerJson.Default.PeerStanding, limit, cancellationToken);

@@ -38,7 +38,9 @@ internal sealed class QuorumRecovery(LocalNode local, LocalMember etcdMember, Le
         if (local is { Identity.Store: StoreKind.Postgres, Keys: { } trusted }) return await RecoverDatabaseAsync(new PostgresOptions { Address = PostgresAddress.Parse(trusted.LoadStoreAddress()) }, tell, cancellationToken);
         var supervisor = backup is null ? etcdMember.Supervisor : etcdMember.Launcher;
         if (supervisor is not { } etcd || local.Keys is not { } keys)
-            throw new HoldfastException(ErrorKind.Conflict, "recover.no-member", $"Node {local.Name} has no copy of the store.", $"Run this on a voter: {string.Join(", ", local.Identity.Voters)}."
+            throw new HoldfastException(
+                ErrorKind.Conflict, "recover.no-member", $"Node {local.Name} has no copy of the store.",
+                $"Run this on a voter: {string.Join(", ", local.Identity.Voters)}."
                 + " If none is left, use 'holdfast cluster recover --from BACKUP' on a member.");
         if (etcdMember.Supervisor is null)
             EtcdPrerequisites.Require(local.Name.Value, EtcdPrerequisites.Find(local.Identity.Address));
@@ -71,7 +73,8 @@ internal sealed class QuorumRecovery(LocalNode local, LocalMember etcdMember, Le
             var rebirth = new StoreRebirth(local.Name, generation)
             {
                 Lost = [.. lost.Select(node => node.Name)],
-                Replaced = ImmutableDictionary<string, ReadOnlyMemory<byte>>.Empty.Add(RegistryKeys.Revoked, RegistryJson.Encode(revoked, RegistryJson.Default.RevocationRecord))
+                Replaced = ImmutableDictionary<string, ReadOnlyMemory<byte>>.Empty
+                    .Add(RegistryKeys.Revoked, RegistryJson.Encode(revoked, RegistryJson.Default.RevocationRecord))
                     .AddRange(renewal?.Records ?? [AsVoter(view.Nodes[local.Name].Value)]),
             };
 

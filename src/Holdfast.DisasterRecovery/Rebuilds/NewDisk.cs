@@ -15,7 +15,8 @@ internal sealed record NewDisk(DiskCreateRequest Request, TimeSpan? VerifyEvery,
             async (context, stop) => await CreateAsync(await context.ConnectAsync(clusterId, stop), stop)
         );
 
-    private async Task CreateAsync(IClusterClient cluster, CancellationToken stop)
+    /// <summary>Idempotent.</summary>
+    public async Task CreateAsync(IClusterClient cluster, CancellationToken stop)
     {
         var name = Request.Name;
         if ((await cluster.CallAsync(DiskApi.List, stop)).Disks.FirstOrDefault(one => one.Name == name) is { } found)

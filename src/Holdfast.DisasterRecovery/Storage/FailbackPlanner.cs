@@ -65,7 +65,7 @@ internal static class FailbackPlanner
             ? standIn.Original.Device
         : disk?.StablePath ?? target;
 
-    /// <summary>Whether the appliance and the nodes use one name for a disk, so that nothing must be compared.</summary>
+    /// <summary>Whether the appliance and the nodes use one name for a disk, so nothing must be compared.</summary>
     public static bool IsSameEverywhere(string device) =>
         DiskSource.Parse(device) is DiskSource.Iscsi or DiskSource.Replicated;
 

@@ -21,7 +21,7 @@ internal sealed record FailbackTarget(string Name, string Item, string Location,
     /// <summary>Gets the identity of the disk that was confirmed, if it has one.</summary>
     public string? Wwid { get; init; }
 
-    /// <summary>Gets whether the failback itself serves it, so that it had no identity when the plan was made.</summary>
+    /// <summary>Gets whether the failback itself serves it, so that the plan could not record its identity.</summary>
     [JsonIgnore]
     public bool IsOwnTarget { get; init; }
 }

@@ -77,7 +77,8 @@ create_appliance() {
   done
   give_password c
   holdfast c cluster create appliance --node c --single-node --profile wan
-  PATIENCE=900 on c "$product/holdfast appliance init office --address 10.9.0.13 --directory /var/lib/holdfast/appliance"
+  on c "$product/holdfast appliance init office --address 10.9.0.13 --directory /var/lib/holdfast/appliance"
+  holdfast c role stop management # The console is not needed, and slow to emulate.
 }
 
 stand_in() {
