@@ -105,11 +105,13 @@ public sealed class ReplicatedRecoveryTests
     }
 
     [Fact]
-    public async Task A_rebuild_leaves_a_disk_that_exists_to_the_usual_checks()
+    public async Task A_rebuild_uses_a_disk_that_exists_unless_other_devices_were_named()
     {
         _disks.Add(Disk("x", "y"));
 
         Assert.Null(await SurveyAsync(null));
+        Assert.Null(await SurveyAsync("db/data=x:/dev/sdb+y:/dev/sdb"));
+        Assert.Contains("already exists", (await SurveyAsync("db/data=x:/dev/sdb+y:/dev/sdc"))!.Problem);
     }
 
     [Fact]

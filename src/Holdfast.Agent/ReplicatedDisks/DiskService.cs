@@ -194,7 +194,9 @@ internal sealed class DiskService(DiskStore store, IReplicaNodes nodes, TimeProv
         if (!isUsable)
             throw Refused(
                 $"The copy of disk {name} on {node} is unreachable, or its last resync did not finish.",
-                "Bring the other copy back, or restore a backup."
+                other.State == ReplicaState.Current && store.View.IsThere(other.Node)
+                    ? $"Node {other.Node} has a current copy, so let the resync finish. {hint}"
+                    : "Bring the other copy back, or restore a backup."
             );
         var rival = await nodes.FindActivityAsync(other.Node, judged, stop);
         var isRivalBroken = rival is null ? other.Problem is not null : rival.Disk < DrbdDisk.Consistent;

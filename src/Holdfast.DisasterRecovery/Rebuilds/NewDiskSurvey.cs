@@ -28,11 +28,14 @@ internal sealed class NewDiskSurvey(
             DiskSource.Parse(volume.Device) is not DiskSource.Replicated(var name)
             || former.FindDisk(name) is not { } lost
             || local.RecordFormat < DiskRecord.EvidenceFormat
-            || (await cluster.CallAsync(DiskApi.List, stop)).Disks.Any(disk => disk.Name == name)
         )
             return null;
 
-        var copies = Locate(lost, chosen.GetValueOrDefault(volume.Id));
+        var named = chosen.GetValueOrDefault(volume.Id);
+        if ((await cluster.CallAsync(DiskApi.List, stop)).Disks.FirstOrDefault(one => one.Name == name) is { } present)
+            return named is null || await IsOnAsync(present, named, stop) ? null : Elsewhere(present, volume);
+
+        var copies = Locate(lost, named);
         if (copies.Count < 2)
             return Refused("Its two nodes do not both have a replacement.");
         if (!copies.Exists(copy => volume.Owners.Contains(copy.Node)))
@@ -73,6 +76,31 @@ internal sealed class NewDiskSurvey(
                     + $"For one disk without replication, use --devices {volume.Id}=PATH. If the former devices "
                     + "have survived, keep their data with 'holdfast cluster restore' instead."
             );
+    }
+
+    // Going on would erase the existing disk, although the user named other devices.
+    private static Result Elsewhere(ReplicatedDisk disk, LayoutVolume volume) =>
+        new(
+            null,
+            [],
+            $"Replicated disk {disk.Name} already exists, on "
+                + $"{string.Join(" and ", disk.Copies.Select(copy => $"{copy.Node}:{copy.Device}"))}. To use other "
+                + $"devices, first delete role {volume.Role} and run 'holdfast disk delete {disk.Name}', which keeps "
+                + $"its data. To erase it instead, leave {volume.Id} out of --devices and add --overwrite."
+        );
+
+    private async Task<bool> IsOnAsync(ReplicatedDisk disk, DiskLocation[] named, CancellationToken stop)
+    {
+        foreach (var (node, device, _, _) in named)
+        {
+            if (disk.Copies.FirstOrDefault(copy => copy.Node == node) is not { } copy)
+                return false;
+            var found = await cluster.CallAsync(DisasterRecoveryApi.InspectDisk.At(node), new(device), stop);
+            if (copy.Device != (found.StablePath ?? found.Path))
+                return false;
+        }
+
+        return true;
     }
 
     private List<DiskLocation> Locate(DiskRecord lost, DiskLocation[]? named)

@@ -8,7 +8,7 @@ namespace Holdfast.Agent.Resources.Drbd.Evidence;
 /// <summary>Finds a copy's devices by their content, because a name such as /dev/sdb can change at a reboot.</summary>
 internal static class CopyLocator
 {
-    private const string Hint = "Attach the right device, or run 'holdfast disk replace'.";
+    private const string Hint = "Attach the right device, or run 'holdfast disk replace' with a blank one.";
 
     /// <summary>Returns this node's copy with the present names of its devices, and what they hold.</summary>
     /// <exception cref="HoldfastException">Code <c>disk.drbd</c>.</exception>
