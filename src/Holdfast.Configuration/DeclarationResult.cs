@@ -38,6 +38,7 @@ public sealed record DeclarationResult(ImmutableArray<RoleSpec> Roles, Immutable
             Desired = GivenPaths.Contains($"{root}.desired") && present.WriteBack is null ? declared.Desired : present.Desired,
             WriteBack = present.WriteBack,
             Recoveries = present.Recoveries,
+            Successions = present.Successions,
             Deleting = present.Deleting,
             Maintenance = present.Maintenance,
             Volume = declared.Volume is { } volume ? volume with { InMaintenance = present.Volume is { InMaintenance: true } } : null,

@@ -18,20 +18,23 @@ internal static class Retry
         return WhileAsync(
             context,
             OutageLimit,
-            IsOutage,
+            ShowOutage,
             () => step.RunAsync(context, cancellationToken),
             cancellationToken
         );
 
-        bool IsOutage(HoldfastException error)
+        bool ShowOutage(HoldfastException error)
         {
-            if (error.Code is not ("recover.cluster-unavailable" or StoreUnavailableException.StableCode))
+            if (!IsOutage(error))
                 return false;
             if (error.Message != shown)
                 context.Say($"  {shown = error.Message}");
             return true;
         }
     }
+
+    public static bool IsOutage(HoldfastException error) =>
+        error.Code is "recover.cluster-unavailable" or StoreUnavailableException.StableCode;
 
     /// <summary>Repeats an action while it fails in an expected way. The limit counts from its first failure.</summary>
     public static async Task WhileAsync(

@@ -128,6 +128,16 @@ public sealed class FailbackPlannerTests
     }
 
     [Fact]
+    public void A_disk_whose_sectors_are_too_large_for_the_file_system_is_refused()
+    {
+        var large = ToLun with { Disk = Blank with { SectorBytes = 4096 } };
+
+        AssertBlocked("sectors of 4096 bytes", large with { Served = Blank with { FileSystemSectorBytes = 1024 } });
+        Assert.Empty(Plan(large with { Served = Blank with { FileSystemSectorBytes = 4096 } }).Blockers);
+        Assert.Contains(Plan(large).Warnings, warning => warning.Contains("is not known", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void Without_a_served_volume_there_is_nothing_to_do() => AssertBlocked("serves no volume");
 
     [Fact]

@@ -83,7 +83,7 @@ public sealed class FileSystemFitTests
             disk.SetLength(order.DeviceBytes);
         var fit = FileSystemFit.Of(Files(File, files, 0), new(type, order.DeviceBytes));
 
-        await FileSystems.CreateAsync(order, fit.Arguments, default);
+        await FileSystems.CreateAsync(order, fit.Arguments, new(), null, default);
 
         var header = (await TestProcess.RunAsync("/usr/sbin/dumpe2fs", "-h", order.Device)).Output.Split('\n');
         var kernelReserve = type == "ext4" ? Math.Min(Field("Block count") / 50, 4096) : 0;

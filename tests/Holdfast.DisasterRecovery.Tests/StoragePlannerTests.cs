@@ -43,7 +43,7 @@ public sealed class StoragePlannerTests
         Assert.True(files.EstimatedSeconds > image.EstimatedSeconds);
         Assert.Contains("restored completely", Assert.Single(files.Warnings), StringComparison.Ordinal);
         Assert.Equal(8 * GiB, StandInsOf(files)[0].Bytes);
-        AssertBlocked(Facts(Files) with { FreeBytes = GiB }, "needs 2");
+        AssertBlocked(Facts(Files) with { FreeBytes = GiB }, "needs 1.2");
     }
 
     [Fact]
@@ -99,6 +99,57 @@ public sealed class StoragePlannerTests
         Assert.NotEqual(StandIn.Lun.Target, again.Lun.Target);
         Assert.Equal(["nightly"], again.PausedJobs);
         Assert.Equal(StandIn.Original, again.Original);
+    }
+
+    [Fact]
+    public void A_served_volume_names_the_steps_to_another_time()
+    {
+        var served = Database with { Declared = new(StandIn.Url) };
+
+        AssertBlocked(
+            Facts(served) with
+            {
+                StandIns = [StandIn],
+                AreNamed = true,
+            },
+            $"'holdfast recovery backup {StandIn.Recovery} --continue-chain'; (3) run 'holdfast recovery discard"
+        );
+    }
+
+    [Theory]
+    [InlineData(true, -1, true, "it has every write")]
+    [InlineData(false, 1, true, "before the failback. Changes since 1970-01-02")]
+    [InlineData(false, -1, true, null)]
+    [InlineData(true, 1, false, null)]
+    public void The_copy_that_a_failback_left_is_used_if_it_is_the_newest(
+        bool isUnused,
+        int days,
+        bool mayResume,
+        string? effect
+    )
+    {
+        var kept = StandIn with { KeptSince = DateTimeOffset.UnixEpoch.AddDays(days), IsKeptWhole = true };
+        var lost = Database with { Volume = Database.Volume with { Device = "/dev/new", IsUnused = isUnused } };
+
+        var plan = StoragePlanner.Plan(Facts(lost) with { StandIns = [kept], MayResume = mayResume });
+
+        Assert.Equal(effect is not null, StandInsOf(plan)[0] is { IsResumed: true } one && one.Name == kept.Name);
+        Assert.Contains(effect ?? "Changes since 1970-01-01", Assert.Single(plan.Overwrites), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_stand_in_has_the_recorded_sectors_and_names_an_option_that_cannot_work()
+    {
+        var lost = Files with
+        {
+            Volume = Files.Volume with { MountOptions = "noatime,logdev=/dev/sdc" },
+            Snapshot = Files.Snapshot! with { Facts = new() { Disks = [new("files/data", "xfs", 4096, [], "/")] } },
+        };
+
+        var plan = StoragePlanner.Plan(Facts(lost));
+
+        Assert.Equal(4096, StandInsOf(plan)[0].SectorBytes);
+        Assert.Single(plan.Warnings, warning => warning.Contains("option logdev=/dev/sdc", StringComparison.Ordinal));
     }
 
     [Fact]

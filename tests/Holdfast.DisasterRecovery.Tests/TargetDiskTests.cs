@@ -28,7 +28,7 @@ public sealed class TargetDiskTests
             Label = "my data",
         };
 
-        await FileSystems.CreateAsync(order, default);
+        await FileSystems.CreateAsync(order, [], new(), null, default);
 
         var disk = await DiskInspector.InspectAsync(image, default);
         Assert.Equal((type, Uuid, "my data"), (disk.Content, disk.Uuid, disk.Label));

@@ -42,7 +42,11 @@ internal static class RestoreTarget
             from role in roles
             let before = present.Roles.GetValueOrDefault(role.Name).Value
             where !role.Deleting && role != before
-            from problem in StorageChanges.Validate(before, role, present, roles)
+            let after = role with
+            {
+                Successions = before?.Successions ?? role.Successions,
+            }
+            from problem in StorageChanges.Validate(before, after, present, roles)
             select problem;
         if (problems.FirstOrDefault() is { } first)
             throw new HoldfastException(

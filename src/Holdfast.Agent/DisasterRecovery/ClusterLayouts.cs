@@ -2,6 +2,7 @@ using Holdfast.Agent.Resources;
 using Holdfast.Agent.Resources.Disks;
 using Holdfast.Agent.Resources.Volumes;
 using Holdfast.Cluster.Data;
+using Holdfast.Cluster.Devices;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Migration;
 using Holdfast.Cluster.Naming;
@@ -96,6 +97,8 @@ internal static class ClusterLayouts
             FileSystem = disk.Text("filesystem"),
             MountOptions = disk.Text("options"),
             Recoveries = role.Recoveries,
+            IsUnused =
+                role.SuccessionOf(disk.Name) is { Id: null } successor && successor.Device == disk.Text("device"),
             ExpectedUuid = data is { Ids: [var uuid] } ? uuid : null,
             ForeignUuid = data?.ForeignId,
             Owners = [.. OwnersOf(role, nodes).OrderBy(node => node != owner).Select(node => node.Value)],

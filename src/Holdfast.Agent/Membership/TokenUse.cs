@@ -13,6 +13,9 @@ namespace Holdfast.Agent.Membership;
 /// </summary>
 internal static class TokenUse
 {
+    /// <summary>How long after its expiry an interrupted join may repeat it. Later it is no fresh authority.</summary>
+    private static readonly TimeSpan RetryPeriod = TimeSpan.FromDays(1);
+
     /// <summary>The token's record once this node has used it; the same record when it asks again.</summary>
     /// <param name="token">What the store has of it; null when it has nothing.</param>
     /// <param name="publicKey">The key of the certificate request, which its signature proved to be the asking machine's.</param>
@@ -38,7 +41,9 @@ internal static class TokenUse
         var key = SHA256.HashData(publicKey);
         if (token.UsedBy is { } user)
         {
-            if (user == node.Value && token.UsedByKey.AsSpan().SequenceEqual(key) && known is { Intent: not NodeIntent.Evicted }) return token;
+            var isRetry = user == node.Value && token.UsedByKey.AsSpan().SequenceEqual(key)
+                && now - token.Expires < RetryPeriod;
+            if (isRetry && known is { Intent: not NodeIntent.Evicted }) return token;
             throw new HoldfastException(ErrorKind.Forbidden, "token.used", $"This join token was already used, by {user}.", "Create a new one for each node with 'holdfast cluster token'.");
         }
 

@@ -1,4 +1,5 @@
 using Holdfast.Cluster.Data;
+using Holdfast.Cluster.Devices;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Roles;
@@ -21,6 +22,12 @@ internal static class DataAcceptance
     {
         if (request.Uuid is { } uuid)
             return Announce(view, role, resource, uuid, request.Keep);
+        if (
+            view.Roles.GetValueOrDefault(role).Value?.SuccessionOf(resource) is { } succession
+            && !request.Keep
+            && DataProblems.Of(view, role).All(one => one.Record.Resource != resource)
+        )
+            return Reinstate(view, role, succession);
         var (record, problem) = Select(view, role, resource, request.Node);
         if (request.Keep && (problem.Found.Count == 0 || record.Kind is DataKind.Database or DataKind.DiskImages))
         {
@@ -58,6 +65,31 @@ internal static class DataAcceptance
         }
 
         return (new(conditions, writes), problem.Message);
+    }
+
+    private static (StoreTransaction Transaction, string Change) Reinstate(
+        ClusterView view,
+        RoleName name,
+        DiskSuccession succession
+    )
+    {
+        var (role, placement) = (view.Roles[name], view.Placements.GetValueOrDefault(name));
+        var device = view.FindResource(name, succession.Resource)?.Text("device");
+        if (placement.Value is { IsFree: false, Owner: { } owner } && device == succession.Device)
+            throw Refuse(
+                $"Role {name} is running on {owner}, and {device} has its current data.",
+                "To give up that data, stop the role first."
+            );
+        var next = role.Value with { Successions = role.Value.Successions.Remove(succession) };
+        var key = RegistryKeys.Role(name);
+        return (
+            new(
+                [new(key, role.Revision), new(RegistryKeys.Placement(name), placement.Revision)],
+                [new(key, RegistryJson.Encode(next, RegistryJson.Default.RoleSpec))]
+            ),
+            $"A recovery has moved {name}/{succession.Resource} to {succession.Device}. Any other disk with its file "
+                + "system, such as one that it replaced, may lack all that was written since."
+        );
     }
 
     private static (StoreTransaction Transaction, string Change) Announce(

@@ -59,6 +59,7 @@ internal sealed class Declaring(NodeName self, ClusterOperations operations, ILe
                     details: new(SuggestedAction.Stop($"role:{role.Name}")));
             if (present?.Value is { WriteBack: { } hold } held && hold.AllDisks().Any(disk => DeviceOf(held, disk.Order.Disk) != DeviceOf(role, disk.Order.Disk))) throw WriteBackRules.Held(held);
             var next = SyncMemberships.Assign(present?.Value, declared.Over(present?.Value, role), operations.Format);
+            next = StorageChanges.WithSuccessions(present?.Value, next, view, operations.Format, dryRun);
             roles.Add((present?.Value, next, present?.Revision ?? 0));
         }
 

@@ -126,7 +126,7 @@ internal sealed class RecoveryLifecycle(
         {
             var changes = recovery.Status?.ChangedBytes is null ? "any changes it has" : "its changes";
             var hint = recovery.HasMirror() ? $"{RecoveryInfo.UnfinishedMirror(recovery.Name)} {Hint}" : Hint;
-            throw RecoveryInfo.Unconfirmed(recovery.Name, changes, hint);
+            throw RecoveryInfo.Unconfirmed(recovery.Name, changes, recovery.DescribeUnsaved(), hint);
         }
 
         if (recovery.Status?.Disks?.Where(disk => !disk.HasOverlay).ToList() is not { Count: > 0 } disks)

@@ -10,6 +10,7 @@ using Holdfast.Agent.LogQueries;
 using Holdfast.Agent.Operations;
 using Holdfast.Agent.Peers;
 using Holdfast.Agent.Planning;
+using Holdfast.Cluster.Nodes;
 using Holdfast.Contracts.Client;
 using Holdfast.Contracts.Nodes;
 using static Holdfast.Hosting.NodeApi;
@@ -28,7 +29,10 @@ internal sealed class StatusFeature(
     PeerFeature peers
 ) : IAgentFeature, IDisposable
 {
+    private static readonly TimeSpan ExpiryPatience = TimeSpan.FromMilliseconds(500);
+
     private readonly SingleFailures _singleFailures = new(node.Time);
+    private readonly ExpiredPeers _expired = new(node.Time);
 
     public StatusReport Report { get; } =
         new(
@@ -47,13 +51,13 @@ internal sealed class StatusFeature(
         routes.Always.Map(AgentApi.Get, _ => Describe());
         routes.Map(ClusterApi.Get, async http =>
         {
-            var status = await ClusterAsync(http.RequestAborted);
+            var status = await ClusterAsync(ExpiryPatience, http.RequestAborted);
             return status with { Roles = await logs.Failures.AddAsync(status.Roles, http) };
         });
         routes.MapRaw(ClusterApi.Watch, http =>
             StreamAsync(http, ApiJson.Default.ClusterStatus, WatchAsync(http.RequestAborted))
         );
-        routes.Map(NodesApi.List, async http => (await ClusterAsync(http.RequestAborted)).Nodes);
+        routes.Map(NodesApi.List, async http => (await ClusterAsync(TimeSpan.Zero, http.RequestAborted)).Nodes);
         routes.Map(AgentApi.ListSharedVolumes, _ => ListSharedVolumes());
         new RoleQueries(operations.Cluster, Report, logs.Failures).Map(routes);
         new ForecastQueries(operations.Cluster, _singleFailures, etcd.Member.Voters).Map(routes);
@@ -106,13 +110,26 @@ internal sealed class StatusFeature(
         return SharedVolumes.Of(view, node.Name, seen.Wall);
     }
 
-    private async Task<ClusterStatus> ClusterAsync(CancellationToken cancellationToken)
+    private async Task<ClusterStatus> ClusterAsync(TimeSpan patience, CancellationToken cancellationToken)
     {
         // A node that has never reached the store knows only why it cannot.
         if (node.Feed.Current is null && (FindFullDisk() ?? node.Condition.MemberWaits) is { } waits)
             throw new HoldfastException(ErrorKind.Unavailable, "store.unavailable", waits);
         var voters = etcd.Member.Voters.RecentAsync(cancellationToken);
-        return Report.Cluster(await etcd.Member.LeaderAsync(cancellationToken), await voters, FindFullDisk());
+        var status = Report.Cluster(await etcd.Member.LeaderAsync(cancellationToken), await voters, FindFullDisk());
+        var down = status.Nodes.Where(one => one.State == "down" && one.Name != node.Name.Value);
+        var records = node.Feed.Current?.View.Nodes;
+        var expired = await _expired.WarningsAsync(
+            down.Select(one => records?.GetValueOrDefault(new(one.Name)).Value).OfType<NodeRecord>(),
+            patience
+        );
+        return expired.Count == 0
+            ? status
+            : status with
+            {
+                Warnings = [.. expired.Select(warning => warning.Message), .. status.Warnings],
+                WarningDetails = [.. expired, .. status.WarningDetails ?? []],
+            };
     }
 
     private async IAsyncEnumerable<ClusterStatus> WatchAsync(
@@ -124,7 +141,7 @@ internal sealed class StatusFeature(
         {
             node.Condition.RequireAvailable(leases.Keeper.Holds);
             var (state, begun) = (node.Feed.Current, node.Time.GetTimestamp());
-            var status = await ClusterAsync(cancellationToken);
+            var status = await ClusterAsync(TimeSpan.Zero, cancellationToken);
 
             // Renewals change the revision several times a second; only what a user would see counts as a change.
             var shown = JsonSerializer.Serialize(

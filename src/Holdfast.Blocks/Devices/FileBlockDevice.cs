@@ -26,17 +26,17 @@ public sealed class FileBlockDevice : IBlockDevice
     private long _lastFullAt;
     private int _flushErrno;
 
-    private FileBlockDevice(string path, ProblemLog problems, TimeProvider time)
+    internal FileBlockDevice(string path, (SafeFileHandle, long) file, ProblemLog problems, TimeProvider time)
     {
         (_path, _problems, _time) = (path, problems, time);
-        (_file, Length) = ImageFileLock.Open(path);
+        (_file, Length) = file;
     }
 
     public long Length { get; }
 
     /// <exception cref="HoldfastException"><c>image.unusable</c> or <c>image.in-use</c>.</exception>
     public static FileBlockDevice Open(string path, ProblemLog problems, TimeProvider time) =>
-        new(path, problems, time);
+        new(path, ImageFileLock.Open(path), problems, time);
 
     public ValueTask ReadAsync(long offset, Memory<byte> buffer, CancellationToken cancellationToken)
     {

@@ -114,7 +114,7 @@ internal sealed class IscsiSession(
 
         _isLoggingOut = true;
         _tasks?.Abort(_ => true);
-        completions.After(nexus is null ? Task.CompletedTask : target.DetachAsync(nexus), () =>
+        completions.After(nexus is null ? Task.CompletedTask : target.LogOutAsync(nexus), () =>
         {
             Respond(Opcode.LogoutResponse, tag, 0);
             HasLoggedOut = true;

@@ -104,6 +104,10 @@ internal sealed class MirrorTarget : IDisposable
             target.RequireLength(length);
         });
 
+    /// <summary>Returns its first bytes as a disk, which is usable until this is disposed.</summary>
+    public IBlockDevice AsDevice(long length, TimeProvider time) =>
+        new FileBlockDevice(Path, (_handle, length), new(time, _ => { }), time);
+
     public void Dispose() => _handle.Dispose();
 
     private static MirrorTarget Open(string path, bool create, Action<MirrorTarget> check)

@@ -13,12 +13,19 @@ namespace Holdfast.Blocks.Overlays;
 /// <param name="ContinuesOriginal">Uses the original's chain instead, because the disk has replaced that volume.</param>
 public sealed record OverlayChain(string RecoveryId, string RecoveryName, int Disk, bool ContinuesOriginal = false)
 {
+    /// <summary>Gets the volume that the disk was built for, if the original is a snapshot of files.</summary>
+    public BuiltVolume? Built { get; init; }
+
     public string Host => $"recovery-{RecoveryName}";
 
     public string Path => $"/recovery/{RecoveryId}/disk-{Disk}.img";
 
     public string Volume => $"recovery-{RecoveryId}-{Disk}";
 }
+
+/// <summary>A role's disk, whose files were restored into a new file system.</summary>
+/// <param name="Id"><c>ROLE/RESOURCE</c>.</param>
+public sealed record BuiltVolume(string Id, string ClusterId, string? Uuid);
 
 /// <summary>Saves a disk that is in use as a new image snapshot in the vault that it is based on.</summary>
 public sealed class OverlayBackup(VaultRepository served, TimeProvider time)
@@ -30,7 +37,8 @@ public sealed class OverlayBackup(VaultRepository served, TimeProvider time)
         CancellationToken cancellationToken
     )
     {
-        if (chain.ContinuesOriginal && (original.Facts.VmDisks.Count > 0 || disk.IsOnContainer))
+        var isSameChain = chain is { ContinuesOriginal: true, Built: null };
+        if (isSameChain && (original.Facts.VmDisks.Count > 0 || disk.IsOnContainer))
         {
             throw new HoldfastException(
                 ErrorKind.Invalid,
@@ -52,10 +60,11 @@ public sealed class OverlayBackup(VaultRepository served, TimeProvider time)
                 var isOriginalKept = (await SnapshotFiles.ListAsync(vault, (_, _) => { }, token)).Any(one =>
                     one.Tree == original.Tree
                 );
-                var isOriginalIntact = isOriginalKept && await vault.CanReuseAllAsync(original.Tree, token);
+                var isOriginalIntact =
+                    isOriginalKept && disk.Image is not null && await vault.CanReuseAllAsync(original.Tree, token);
                 var started = time.GetLocalNow();
                 var result = await disk.BackUpAsync(new(vault, vault, new()), isOriginalIntact, token);
-                var path = chain.ContinuesOriginal ? original.Paths[0] : chain.Path;
+                var path = isSameChain ? original.Paths[0] : chain.Path;
                 var root = await ImagePlace.SaveAsync(vault, path, result.Tree, token);
                 var snapshot = NewSnapshot.Of(started, root, parent: null) with
                 {
@@ -83,8 +92,10 @@ public sealed class OverlayBackup(VaultRepository served, TimeProvider time)
                     },
                 };
                 if (chain.ContinuesOriginal)
-                    snapshot = InChainOf(original, snapshot);
-                return (await new SnapshotRecorder().WriteAsync(vault, held, snapshot, token), result);
+                    snapshot = chain.Built is { } volume ? OfVolume(volume, snapshot) : InChainOf(original, snapshot);
+                var saved = await new SnapshotRecorder().WriteAsync(vault, held, snapshot, token);
+                disk.RecordBackup(new(saved.Id, saved.Time));
+                return (saved, result);
             },
             linked.Token
         );
@@ -101,6 +112,20 @@ public sealed class OverlayBackup(VaultRepository served, TimeProvider time)
                 Volumes = original.Facts.Volumes,
                 Rest = original.Facts.Rest,
                 Cluster = original.Facts.Cluster,
+                FileSystems = original.Facts.FileSystems,
+            },
+        };
+
+    // The latest snapshot of the file backup's host must remain one of files, so the image gets a host of its own.
+    private static Snapshot OfVolume(BuiltVolume volume, Snapshot snapshot) =>
+        snapshot with
+        {
+            Facts = snapshot.Facts with
+            {
+                Volumes = [volume.Id],
+                Rest = SnapshotRest.None,
+                Cluster = volume.ClusterId,
+                FileSystems = volume.Uuid is { } uuid ? [(volume.Id, uuid)] : [],
             },
         };
 

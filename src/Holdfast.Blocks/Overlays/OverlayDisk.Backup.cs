@@ -10,6 +10,22 @@ public sealed partial class OverlayDisk
 {
     private volatile bool _isBackingUp;
 
+    /// <summary>Gets the newest snapshot that was saved of this disk; null if there is none.</summary>
+    public OverlaySnapshot? LastBackup { get; private set; }
+
+    internal void RecordBackup(OverlaySnapshot backup)
+    {
+        LastBackup = backup;
+        try
+        {
+            OverlayFiles.Write(_files.LastBackup, _record with { Backup = backup });
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            // The snapshot is saved. After a restart, an older one is named, which errs on the safe side.
+        }
+    }
+
     /// <summary>
     /// Runs a backup of the disk as it is at one instant, while writes continue. QEMU first copies what they overwrite
     /// to a scratch file (image fleecing). Only the changes are read, unless the disk has moved.
@@ -68,7 +84,7 @@ public sealed partial class OverlayDisk
             // Taken after the instant, so it covers every write before it.
             var changed = _changes?.ToRanges();
             client = await _daemon.ExportAsync(node, writable: false);
-            using var source = new FrozenSource(client, _files.Disk, token);
+            using var source = new FrozenSource(client, FindData(changed), _files.Disk, token);
             var result = await backup.RunAsync(
                 new()
                 {
@@ -100,11 +116,20 @@ public sealed partial class OverlayDisk
         }
     }
 
-    private sealed class FrozenSource(NbdClient client, int disk, CancellationToken token) : IImageSource
+    // A disk that was built from files is mostly holes.
+    private RangeSet FindData(RangeSet? changed)
+    {
+        if (_base is not null || changed is null)
+            return RangeSet.All(Length);
+        using var built = VolumeSource.Open(_files.Base);
+        return built.Data.Union(changed);
+    }
+
+    private sealed class FrozenSource(NbdClient client, RangeSet data, int disk, CancellationToken token) : IImageSource
     {
         public long Length => client.Length;
 
-        public RangeSet Data => RangeSet.All(Length);
+        public RangeSet Data => data;
 
         public static HoldfastException Unreadable(int disk, string cause) =>
             new(

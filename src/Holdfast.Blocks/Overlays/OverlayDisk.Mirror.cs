@@ -82,17 +82,18 @@ public sealed partial class OverlayDisk
         );
 
     /// <summary>Ends the job while no request runs, so that the target equals the overlay, and flushes it.</summary>
-    private async Task<NbdClient> SynchronizeAsync(RunningMirror mirror)
+    /// <returns>The target as QEMU now opens it itself, because a disk that has moved must wait for it.</returns>
+    private async Task<(string Node, NbdClient Client)> SynchronizeAsync(RunningMirror mirror)
     {
-        NbdClient? client = null;
+        string? node = null;
         var cause = await _daemon.CancelJobAsync(mirror.Job, force: false);
         try
         {
             if (cause is null)
             {
-                client = await _daemon.ExportAsync(mirror.Node, writable: true);
-                await client.FlushAsync(CancellationToken.None);
-                return client;
+                await mirror.Writer.FlushAsync(CancellationToken.None);
+                node = await AddTargetNodeAsync(mirror.Target);
+                return (node, await _daemon.ExportAsync(node, writable: true));
             }
         }
         catch (Exception error) when (error is IOException or HoldfastException)
@@ -100,37 +101,50 @@ public sealed partial class OverlayDisk
             cause = error.Message;
         }
 
-        var failure = ReportMirrorFailure(mirror.Target.Path, cause);
-        if (client is not null)
-        {
-            await client.DisposeAsync();
-            await _daemon.UnexportAsync(mirror.Node);
-        }
-
+        var failure = ReportMirrorFailure(mirror.Target.Path, mirror.Writer.Failure ?? cause);
         await DropMirrorAsync(mirror, hasJob: false);
+        if (node is not null)
+            await _daemon.RemoveNodeAsync(node);
         throw failure;
     }
 
     /// <summary>Switches to the target. Requests stay paused until the rename is durable.</summary>
-    private async Task MoveAsync(RunningMirror mirror, NbdClient target)
+    private async Task MoveAsync(RunningMirror mirror, (string Node, NbdClient Client) target)
     {
         var overlay = _client;
-        (_client, _mirror) = (target, null);
+        (_client, _mirror) = (target.Client, null);
+        _equalsOverlay = await TryKeepOverlayAsync(overlay);
         await overlay.DisposeAsync();
+        await mirror.Server.DisposeAsync();
         try
         {
             File.Move(_files.Mirroring, _files.Moved, overwrite: true); // A rename works on a full disk.
             DurableFolder.Sync(_files.Directory);
-            (_node, _movedTo, _changes) = (mirror.Node, mirror.Target, null);
+            (_node, _movedTo, _changes) = (target.Node, mirror.Target, null);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
             // It is unknown which of the two a restart will use, so neither may accept another write.
             var failure = Unwritable(_files.Directory, error);
             _failure.TrySetResult(failure);
-            await target.DisposeAsync();
+            await target.Client.DisposeAsync();
             mirror.Target.Dispose();
             throw failure;
+        }
+    }
+
+    // A full disk must not prevent the move. There is then no way back.
+    private async Task<bool> TryKeepOverlayAsync(NbdClient overlay)
+    {
+        try
+        {
+            await overlay.FlushAsync(CancellationToken.None);
+            await File.WriteAllBytesAsync(_files.Unchanged, ReadOnlyMemory<byte>.Empty);
+            return true;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return File.Exists(_files.Unchanged);
         }
     }
 
@@ -184,5 +198,12 @@ public sealed partial class OverlayDisk
         return error;
     }
 
-    private sealed record RunningMirror(MirrorTarget Target, string Node, string Job, MirrorProgress Progress);
+    private sealed record RunningMirror(
+        MirrorTarget Target,
+        MirrorWriter Writer,
+        NbdServer Server,
+        string Node,
+        string Job,
+        MirrorProgress Progress
+    );
 }

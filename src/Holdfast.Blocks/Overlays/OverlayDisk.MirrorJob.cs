@@ -1,9 +1,11 @@
-using Holdfast.Linux.Files;
+using Holdfast.Blocks.Nbd;
 
 namespace Holdfast.Blocks.Overlays;
 
 public sealed partial class OverlayDisk
 {
+    private static readonly TimeSpan CloseLimit = TimeSpan.FromSeconds(2);
+
     private async Task RestartMirrorAsync()
     {
         if (_movedTo is not null || ReadRecord(_files.Mirroring) is not { } record)
@@ -21,10 +23,16 @@ public sealed partial class OverlayDisk
 
     private async Task RunMirrorAsync(MirrorTarget target, bool isRecorded = false)
     {
-        string? node = null;
+        var (node, server) = (default(string), default(NbdServer));
         try
         {
-            node = await AddTargetNodeAsync(target);
+            var writer = new MirrorWriter(target.AsDevice(Length, _time), _time);
+            server = new(_sockets.PathOf("mirror"), writer);
+
+            // Without "discard", QEMU zeroes the target in small requests, which a write need not wait for.
+            var options = StorageDaemon.NbdOptions(server.Path);
+            options["read-only"] = false;
+            node = await _daemon.AddNodeAsync(options);
             if (!isRecorded)
                 OverlayFiles.Write(
                     _files.Mirroring,
@@ -44,18 +52,23 @@ public sealed partial class OverlayDisk
                     ["target"] = node,
                     ["sync"] = "full",
                     ["copy-mode"] = "write-blocking",
+                    ["buf-size"] = MirrorWriter.BatchBytes,
                     ["auto-dismiss"] = false,
                 }
             );
-            _mirror = new(target, node, job, new(target.Path, 0, Length, IsReady: false));
+            _mirror = new(target, writer, server, node, job, new(target.Path, 0, Length, IsReady: false));
         }
         catch
         {
-            using (target)
+            try
             {
                 ForgetMirror();
                 if (node is not null)
                     await _daemon.RemoveNodeAsync(node);
+            }
+            finally
+            {
+                await ReleaseAsync(server, target);
             }
 
             throw;
@@ -72,10 +85,11 @@ public sealed partial class OverlayDisk
                 return;
             var job = await _daemon.QueryJobAsync(mirror.Job);
             _closing.Token.ThrowIfCancellationRequested(); // Closing fails the job, which must still restart later.
-            if (job.HasConcluded)
+            mirror.Writer.FlushInBackground();
+            if (job.HasConcluded || mirror.Writer.Failure is not null)
             {
                 // In this order, so that no status shows neither the mirror nor its failure.
-                ReportMirrorFailure(mirror.Target.Path, job.Error ?? "the copy ended");
+                ReportMirrorFailure(mirror.Target.Path, mirror.Writer.Failure ?? job.Error ?? "the copy ended");
                 await DropMirrorAsync(mirror, hasJob: true);
                 return;
             }
@@ -98,19 +112,27 @@ public sealed partial class OverlayDisk
     {
         ForgetMirror(); // First, so that a restart cannot overwrite a target that was released.
         _mirror = null;
-        using (mirror.Target)
+        try
         {
             if (hasJob)
                 await _daemon.CancelJobAsync(mirror.Job, force: true);
             await _daemon.RemoveNodeAsync(mirror.Node);
         }
+        finally
+        {
+            await ReleaseAsync(mirror.Server, mirror.Target);
+        }
     }
 
-    private void ForgetMirror()
+    // Closing a device waits for its writes. It stays claimed until then, so no new mirror can mix with them.
+    private async Task ReleaseAsync(NbdServer? server, MirrorTarget target)
     {
-        File.Delete(_files.Mirroring);
-        DurableFolder.Sync(_files.Directory);
+        if (server is not null)
+            await server.DisposeAsync();
+        await Task.WhenAny(Task.Run(target.Dispose), Task.Delay(CloseLimit, _time));
     }
+
+    private void ForgetMirror() => _files.Remove(_files.Mirroring);
 
     private Task<string> AddTargetNodeAsync(MirrorTarget target) =>
         _daemon.AddNodeAsync(

@@ -28,16 +28,20 @@ public sealed partial class OverlayDisk
         Action<string>? warn = null
     )
     {
-        var disk = snapshot.Facts.IsMachine
-            ? new(
-                new(DiskRecord.NewestVersion, snapshot.Tree.ToString()),
-                lower: null,
-                await BuildBaseAsync(source, snapshot, files, time, cancellationToken),
-                files,
-                problems,
-                time
-            )
-            : await OpenBaseAsync(options ?? ImageOptions.Recorded);
+        var disk =
+            snapshot.Facts.IsMachine || files.HasBase
+                ? new(
+                    new(DiskRecord.NewestVersion, snapshot.Tree.ToString())
+                    {
+                        SectorSize = snapshot.Facts.IsMachine ? null : options?.SectorSize,
+                    },
+                    lower: null,
+                    await BuildBaseAsync(source, snapshot, files, time, cancellationToken),
+                    files,
+                    problems,
+                    time
+                )
+                : await OpenBaseAsync(options ?? ImageOptions.Recorded);
         try
         {
             if (disk.Length > ChangeBitmap.MaxLength)
@@ -176,7 +180,8 @@ public sealed partial class OverlayDisk
         File.Delete(_files.BackupScratch);
         _node = ReadRecord(_files.Moved) is { } moved ? await OpenMovedAsync(moved) : await OpenOverlayAsync();
         _client = await _daemon.ExportAsync(_node, writable: true);
-        _server = new(_sockets.PathOf("disk"), this);
+        _server = new(_sockets.PathOf("disk"), new WaitingDisk(this, _time));
+        LastBackup = _files.ReadLastBackup();
         await RestartMirrorAsync();
         _monitoring = MonitorAsync();
     }
@@ -227,6 +232,7 @@ public sealed partial class OverlayDisk
         try
         {
             _movedTo = MirrorTarget.OpenMoved(record, Length);
+            _equalsOverlay = File.Exists(_files.Unchanged);
             return await AddTargetNodeAsync(_movedTo);
         }
         catch (HoldfastException error)

@@ -13,8 +13,6 @@ namespace Holdfast.Blocks.Overlays;
 /// </summary>
 public sealed partial class OverlayDisk : IBlockDevice
 {
-    private const string FullCode = "overlay.full";
-    private const long FreeBytesToRecover = 4 << 20;
     private static readonly TimeSpan MonitorInterval = TimeSpan.FromMilliseconds(250);
 
     private readonly DiskRecord _record;
@@ -22,6 +20,7 @@ public sealed partial class OverlayDisk : IBlockDevice
     private readonly OverlayFiles _files;
     private readonly ProblemLog _problems;
     private readonly TimeProvider _time;
+    private readonly SpaceWatch _space;
     private readonly RequestGate _gate = new();
     private readonly CancellationTokenSource _closing = new();
     private readonly TaskCompletionSource<HoldfastException> _failure = new(
@@ -41,7 +40,7 @@ public sealed partial class OverlayDisk : IBlockDevice
     private volatile MirrorTarget? _movedTo;
     private ScratchDirectory? _temporary;
     private Task _monitoring = Task.CompletedTask;
-    private volatile bool _isFull;
+    private volatile bool _equalsOverlay;
     private int _isDisposed;
 
     private OverlayDisk(
@@ -51,9 +50,13 @@ public sealed partial class OverlayDisk : IBlockDevice
         OverlayFiles files,
         ProblemLog problems,
         TimeProvider time
-    ) => (_record, _base, Length, _files, _problems, _time) = (record, lower, length, files, problems, time);
+    )
+    {
+        (_record, _base, Length, _files, _problems, _time) = (record, lower, length, files, problems, time);
+        _space = new(files.Disk, problems);
+    }
 
-    /// <summary>Gets the raw image under the overlay; null for a container, or a disk built from a machine backup.</summary>
+    /// <summary>Gets the raw image under the overlay; null for a container, or a disk built from files.</summary>
     public StoredImage? Image { get; private init; }
 
     public bool IsOnContainer => _record.Format is not null;
@@ -63,7 +66,7 @@ public sealed partial class OverlayDisk : IBlockDevice
     /// <summary>Gets the image's length, rounded up to whole sectors.</summary>
     public long Length { get; }
 
-    /// <summary>Gets the Unix socket on which the disk is the default NBD export.</summary>
+    /// <summary>Gets the Unix socket of the disk as an NBD export, whose writes wait for space.</summary>
     public string NbdSocket => _server.Path;
 
     /// <summary>Gets the size of the changes that exist only in the overlay, in whole 64 KiB clusters.</summary>
@@ -92,14 +95,14 @@ public sealed partial class OverlayDisk : IBlockDevice
     {
         _changes?.Mark(offset, data.Length); // Before the write, so that a backup never misses it.
         await _gate.EnterAsync(cancellationToken);
-        await CompleteAsync(_client.WriteAsync(offset, data, cancellationToken));
+        await CompleteAsync(ClientForWrites().WriteAsync(offset, data, cancellationToken));
     }
 
     public async ValueTask ZeroAsync(long offset, long length, CancellationToken cancellationToken)
     {
         _changes?.Mark(offset, length);
         await _gate.EnterAsync(cancellationToken);
-        await CompleteAsync(_client.ZeroAsync(offset, length, cancellationToken));
+        await CompleteAsync(ClientForWrites().ZeroAsync(offset, length, cancellationToken));
     }
 
     public async ValueTask FlushAsync(CancellationToken cancellationToken)
@@ -128,7 +131,8 @@ public sealed partial class OverlayDisk : IBlockDevice
             await CloseClientAsync();
         if (_daemon is not null)
             await _daemon.DisposeAsync();
-        _mirror?.Target.Dispose();
+        if (_mirror is { } mirror)
+            await ReleaseAsync(mirror.Server, mirror.Target);
         _movedTo?.Dispose();
         _sockets?.Dispose();
         _temporary?.Dispose();
@@ -159,6 +163,26 @@ public sealed partial class OverlayDisk : IBlockDevice
         await _client.DisposeAsync();
     }
 
+    // The caller has entered the gate. The overlay counts as outdated before the target first differs from it.
+    private NbdClient ClientForWrites()
+    {
+        try
+        {
+            if (_equalsOverlay)
+            {
+                _files.Remove(_files.Unchanged);
+                _equalsOverlay = false;
+            }
+
+            return _client;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            _gate.Exit();
+            throw new BlockDeviceException(Errno.InputOutput, error.Message, error);
+        }
+    }
+
     private async ValueTask CompleteAsync(ValueTask request)
     {
         try
@@ -167,15 +191,7 @@ public sealed partial class OverlayDisk : IBlockDevice
         }
         catch (BlockDeviceException error) when (error.Errno == Errno.NoSpace)
         {
-            _problems.Report(
-                new(
-                    ErrorKind.Unavailable,
-                    FullCode,
-                    $"The file system of {StoragePath} is full, so writes to disk {_files.Disk} fail.",
-                    "Free some space there. Writes then succeed again."
-                )
-            );
-            _isFull = true;
+            _space.ReportFull(StoragePath);
             throw;
         }
         finally
@@ -194,13 +210,7 @@ public sealed partial class OverlayDisk : IBlockDevice
                 if (_daemon.Process.Exited.IsCompleted)
                     throw _daemon.Process.ExitError();
 
-                // A successful write proves nothing: one to an allocated cluster needs no space.
-                if (_isFull && HasFreeSpace())
-                {
-                    _isFull = false;
-                    _problems.Resolve(FullCode);
-                }
-
+                _space.Poll(StoragePath, HasOverlay ? Length - ChangedBytes : 0);
                 await PollMirrorAsync();
             }
         }
@@ -211,18 +221,6 @@ public sealed partial class OverlayDisk : IBlockDevice
         catch (HoldfastException error)
         {
             _failure.TrySetResult(error);
-        }
-    }
-
-    private bool HasFreeSpace()
-    {
-        try
-        {
-            return new DriveInfo(StoragePath).AvailableFreeSpace >= FreeBytesToRecover;
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            return false;
         }
     }
 }

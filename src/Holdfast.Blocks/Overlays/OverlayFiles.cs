@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Holdfast.Linux.Files;
+using Holdfast.Linux.Native;
 
 namespace Holdfast.Blocks.Overlays;
 
@@ -18,7 +19,13 @@ internal sealed record DiskRecord(int Version, string Image, string? Target = nu
 
     /// <summary>Gets the sector size; null for 512 bytes.</summary>
     public int? SectorSize { get; init; }
+
+    /// <summary>Gets the newest backup, in the file that records it.</summary>
+    public OverlaySnapshot? Backup { get; init; }
 }
+
+/// <summary>A snapshot that was saved of a disk in use.</summary>
+public sealed record OverlaySnapshot(string Id, DateTimeOffset Time);
 
 /// <summary>The files of one disk in a state directory. The README describes their states.</summary>
 public sealed record OverlayFiles(string Directory, int Disk)
@@ -30,10 +37,10 @@ public sealed record OverlayFiles(string Directory, int Disk)
     /// <summary>Gets the record that the overlay was created, so that a missing one is not replaced.</summary>
     internal string Created => Named("json");
 
-    /// <summary>Gets the disk built from a machine backup, which takes the place of an image in the vault.</summary>
+    /// <summary>Gets the disk built from a backup of files, which takes the place of an image in the vault.</summary>
     internal string Base => Named("base.raw");
 
-    /// <summary>Gets whether the disk of a machine backup was built or adopted already.</summary>
+    /// <summary>Gets whether that disk was built or adopted already.</summary>
     public bool HasBase => File.Exists(Base);
 
     internal string Mirroring => Named("mirror.json");
@@ -41,7 +48,19 @@ public sealed record OverlayFiles(string Directory, int Disk)
     /// <summary>Gets the name to which <see cref="Mirroring"/> is renamed when the disk moves to the target.</summary>
     internal string Moved => Named("moved.json");
 
+    /// <summary>Gets the marker that nothing was written since the disk moved.</summary>
+    internal string Unchanged => Named("unchanged");
+
     internal string BackupScratch => Named("backup.qcow2");
+
+    internal string LastBackup => Named("backup.json");
+
+    /// <summary>Returns the disks that write to an overlay, and the newest backup of each.</summary>
+    public static IEnumerable<(int Disk, OverlaySnapshot? Backup)> ListBackupsIn(string directory) =>
+        from disk in Enumerable.Range(0, Scsi.ScsiTarget.MaxLuns)
+        let files = new OverlayFiles(directory, disk)
+        where File.Exists(files.Overlay) && !File.Exists(files.Moved)
+        select (disk, files.ReadLastBackup());
 
     /// <summary>Whether a disk of the recovery in a state directory has finished a mirror, running or not.</summary>
     public static bool HasMoved(string stateDirectory, int disk) =>
@@ -81,6 +100,17 @@ public sealed record OverlayFiles(string Directory, int Disk)
                 error
             );
         }
+    }
+
+    /// <summary>Makes a file on the same file system the base, unless there is one. The file keeps its name too.</summary>
+    /// <exception cref="HoldfastException"><c>overlay.damaged</c>.</exception>
+    public void LinkBase(string prepared)
+    {
+        if (File.Exists(Base))
+            return;
+        if (File.Exists(Created) || LibC.link(prepared, Base) != 0)
+            throw Damaged(Base, "it is missing");
+        DurableFolder.Sync(Directory);
     }
 
     /// <summary>Returns the bytes that deleting a stopped recovery's overlays would lose; null if unknown.</summary>
@@ -132,6 +162,25 @@ public sealed record OverlayFiles(string Directory, int Disk)
         {
             throw Damaged(path, "it is malformed");
         }
+    }
+
+    // It only informs, so it must not keep a disk from starting.
+    internal OverlaySnapshot? ReadLastBackup()
+    {
+        try
+        {
+            return Read(LastBackup)?.Backup;
+        }
+        catch (Exception error) when (error is HoldfastException or IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
+
+    internal void Remove(string path)
+    {
+        File.Delete(path);
+        DurableFolder.Sync(Directory);
     }
 
     internal static void Write(string path, DiskRecord record) =>

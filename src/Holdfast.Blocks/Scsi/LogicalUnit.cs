@@ -54,13 +54,18 @@ internal sealed class LogicalUnit
         {
             if (write is not null)
                 await write.Turn;
-            return await command.Run(this, request);
+            return command.IsWrite && Target.Sessions.IsReadOnly(request.Nexus)
+                ? Sense.SpaceAllocationFailed
+                : await command.Run(this, request);
         }
-        catch (BlockDeviceException error)
+        catch (BlockDeviceException error) when (command.IsWrite && error.Errno is Errno.NoSpace or Errno.QuotaExceeded)
         {
-            return !command.IsWrite ? Sense.UnrecoveredReadError
-                : error.Errno is Errno.NoSpace or Errno.QuotaExceeded ? Sense.SpaceAllocationFailed
-                : Sense.WriteError;
+            Target.Sessions.MakeReadOnly(request.Nexus);
+            return Sense.SpaceAllocationFailed;
+        }
+        catch (BlockDeviceException)
+        {
+            return command.IsWrite ? Sense.WriteError : Sense.UnrecoveredReadError;
         }
         finally
         {

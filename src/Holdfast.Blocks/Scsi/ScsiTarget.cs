@@ -21,10 +21,16 @@ public sealed class ScsiTarget
     {
         ArgumentOutOfRangeException.ThrowIfZero(devices.Count);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(devices.Count, MaxLuns);
+        Sessions = new(options.Problems);
         Units = [.. devices.Select((device, lun) => new LogicalUnit(this, lun, device, options))];
     }
 
+    /// <summary>Gets whether an initiator is logged in.</summary>
+    public bool IsInUse => !Sessions.IsEmpty;
+
     internal IReadOnlyList<LogicalUnit> Units { get; }
+
+    internal SessionTable Sessions { get; }
 
     /// <summary>Finds a unit by its 8-byte LUN, in peripheral or flat addressing (SAM-5, 4.7).</summary>
     internal LogicalUnit? Find(ulong lun)
@@ -34,10 +40,24 @@ public sealed class ScsiTarget
     }
 
     /// <summary>Starts a session in place of the port's previous one, and waits for that one's writes.</summary>
-    internal Task AttachAsync(Nexus nexus) => Task.WhenAll(Units.Select(unit => unit.Access.AttachAsync(nexus)));
+    internal Task AttachAsync(Nexus nexus)
+    {
+        Sessions.Attach(nexus);
+        return Task.WhenAll(Units.Select(unit => unit.Access.AttachAsync(nexus)));
+    }
 
     /// <summary>Ends a session, and waits for its writes.</summary>
-    internal Task DetachAsync(Nexus nexus) => Task.WhenAll(Units.Select(unit => unit.Access.DetachAsync(nexus)));
+    internal Task DetachAsync(Nexus nexus)
+    {
+        Sessions.Detach(nexus);
+        return Task.WhenAll(Units.Select(unit => unit.Access.DetachAsync(nexus)));
+    }
+
+    internal async Task LogOutAsync(Nexus nexus)
+    {
+        await DetachAsync(nexus);
+        Sessions.LogOut(nexus);
+    }
 
     internal ValueTask<ScsiResult> ExecuteAsync(ScsiRequest request) =>
         request.Unit is { } unit ? unit.ExecuteAsync(request) : new(ExecuteWithoutUnit(request));

@@ -93,7 +93,7 @@ public sealed class StateDirectory : IDisposable
 
     public void Dispose() => _handle.Dispose();
 
-    private static SafeFileHandle Lock(string path) =>
+    internal static SafeFileHandle Lock(string path) =>
         AdvisoryLock.TryAcquireDirectory(path)
         ?? throw new HoldfastException(
             ErrorKind.Conflict,

@@ -139,6 +139,10 @@ public sealed record RoleSpec
     [Upgrades.SinceFormat(RoleRecovery.SinceFormat)]
     public int Recoveries { get; init; }
 
+    /// <summary>Gets which devices have the current data of its replaced disks. No part of its declaration.</summary>
+    [Upgrades.SinceFormat(Devices.DiskSuccession.SinceFormat)]
+    public ImmutableArray<Devices.DiskSuccession> Successions { get; init => field = value.IsDefault ? [] : value; } = [];
+
 #if HOLDFAST_NEXT_FORMAT // A key that only the next build of the tests has.
     /// <summary>Gets what it is for, in the words of who declared it; null when they said nothing.</summary>
     [Upgrades.SinceFormat(6)]
@@ -159,6 +163,7 @@ public sealed record RoleSpec
 #endif
         && NeedsConfirmedEnd == other.NeedsConfirmedEnd && FencedByPower == other.FencedByPower && Sync == other.Sync
         && WriteBack == other.WriteBack && Recoveries == other.Recoveries && Volume == other.Volume && SharedVolumes.SequenceEqual(other.SharedVolumes)
+        && Successions.SequenceEqual(other.Successions)
         && Replication == other.Replication && StandbyOf == other.StandbyOf && Resources.SequenceEqual(other.Resources);
 
     /// <inheritdoc/>

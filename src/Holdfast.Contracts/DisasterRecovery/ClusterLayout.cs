@@ -69,6 +69,10 @@ public sealed record LayoutVolume(string Role, string Resource, string Device, s
     /// <summary>Gets how many volume recoveries have changed its role's disks since record format 3.</summary>
     public int Recoveries { get; init; }
 
+    /// <summary>Gets whether it is known that no node has mounted its device since a recovery declared it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsUnused { get; init; }
+
     /// <summary>Gets the UUID that the cluster has recorded for its file system, if it accepts only one.</summary>
     public string? ExpectedUuid { get; init; }
 

@@ -30,6 +30,10 @@ public sealed record DiskFacts(string Path, long Bytes)
     /// <summary>Gets its logical sector size; null for an image file.</summary>
     public int? SectorBytes { get; init; }
 
+    /// <summary>Gets the largest sector size on which its file system can be mounted; null if that is unknown.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? FileSystemSectorBytes { get; init; }
+
     /// <summary>Gets the first error in a sample of reads from all over it; null if there was none.</summary>
     public string? ReadError { get; init; }
 

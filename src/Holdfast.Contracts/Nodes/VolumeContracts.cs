@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Holdfast.Contracts.Nodes;
 
 /// <summary>GET /v1/volumes/shared: a shared volume of the cluster, as the asked node sees it: a disk of a role, attached to whoever owns that role.</summary>
@@ -31,6 +33,10 @@ public sealed record SharedVolumeSummary(string Id, string Role, string Target, 
 {
     /// <summary>Gets the UUID of its file system, as the cluster recorded it; null if it has not.</summary>
     public string? Uuid { get; init; }
+
+    /// <summary>Gets whether an appliance serves it in place of lost storage.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsOnStandIn { get; init; }
 }
 
 /// <summary>Where a shared volume is, seen from a node.</summary>

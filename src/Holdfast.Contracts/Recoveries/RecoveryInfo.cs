@@ -76,6 +76,14 @@ public sealed record RecoveryInfo
     /// <summary>Whether its progress is that of a mirror, which stays unfinished even when it has caught up.</summary>
     public bool HasMirror() => Kind is RecoveryKind.Iscsi or RecoveryKind.Vm && Status?.Progress is not null;
 
+    /// <summary>Says which of its changes are in no backup, with a space before each sentence.</summary>
+    public string DescribeUnsaved() =>
+        string.Concat(
+            from disk in Status?.Disks ?? []
+            where disk.HasOverlay && MayHaveChanges
+            select $" {RecoveryDiskBackup.DescribeUnsaved(disk.Number, disk.LastBackup)}"
+        );
+
     /// <summary>What to know before stopping it; null if there is nothing.</summary>
     public string? StopWarning() =>
         HasMirror()
@@ -98,11 +106,12 @@ public sealed record RecoveryInfo
 
     /// <summary>The error for a discard without confirmation.</summary>
     /// <param name="changes">What would be lost, such as "64.0 KiB of changes".</param>
-    public static HoldfastException Unconfirmed(string name, string changes, string hint) =>
+    /// <param name="unsaved">From <see cref="DescribeUnsaved"/>.</param>
+    public static HoldfastException Unconfirmed(string name, string changes, string unsaved, string hint) =>
         new(
             ErrorKind.Conflict,
             "recovery.has-changes",
-            $"Discarding the recovery {name} would delete {changes}. Nothing was deleted.",
+            $"Discarding the recovery {name} would delete {changes}.{unsaved} Nothing was deleted.",
             hint
         );
 

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Holdfast.Contracts.Formatting;
 
 namespace Holdfast.Contracts.Recoveries;
 
@@ -50,7 +51,22 @@ public sealed record RecoveryStatus
 /// <param name="Path">The overlay, image file or device that receives the writes.</param>
 /// <param name="HasOverlay">False for an image file and for a moved disk. A discard keeps their data.</param>
 /// <param name="Snapshot">The snapshot that it started from; null for an image file.</param>
-public sealed record RecoveryDiskStatus(int Number, string Path, bool HasOverlay, string? Snapshot = null);
+public sealed record RecoveryDiskStatus(int Number, string Path, bool HasOverlay, string? Snapshot = null)
+{
+    /// <summary>Gets the newest snapshot that the recovery has saved of it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public RecoveryDiskBackup? LastBackup { get; init; }
+}
+
+public sealed record RecoveryDiskBackup(string Snapshot, DateTimeOffset Time)
+{
+    /// <summary>Says which changes of a disk a discard would lose.</summary>
+    public static string DescribeUnsaved(int disk, RecoveryDiskBackup? last) =>
+        last is null
+            ? $"The changes to disk {disk} are in no backup, unless its clients have made one."
+            : $"The changes to disk {disk} since snapshot {last.Snapshot[..8]} of {Phrases.Instant(last.Time)} are "
+                + "in no backup, unless its clients have made one.";
+}
 
 /// <param name="StartCommand">The shell command that starts its server; null if unknown.</param>
 public sealed record RecoveryDatabaseStatus(string Name, string? StartCommand = null);

@@ -80,10 +80,13 @@ internal sealed record Appliance(string Node, string Address, int Port, string D
     public string LoginFileOf(string cluster) => Path.Join(Secrets, $"{cluster}.login");
 
     /// <summary>The declaration of a role that runs only here.</summary>
-    public string Declare(string role, string resource, YamlMap properties)
+    public string Declare(string role, string resource, YamlMap properties) =>
+        DeclareOn(Node, role, resource, properties);
+
+    public static string DeclareOn(string node, string role, string resource, YamlMap properties)
     {
         var resources = new YamlMap().Add(resource, properties);
-        var declared = new YamlMap().Add("possible-owners", [Node]).Add("resources", resources);
+        var declared = new YamlMap().Add("possible-owners", [node]).Add("resources", resources);
         return new YamlMap().Add("roles", new YamlMap().Add(role, declared)).ToString();
     }
 

@@ -51,6 +51,7 @@ internal sealed class RoleMapper(RebuildMapping mapping)
                 Desired = role.IsJobOnly() ? role.Desired : DesiredState.Offline,
                 Maintenance = null,
                 Recoveries = 0,
+                Successions = [],
                 PossibleOwners = [.. owners.Select(name => new NodeName(name))],
                 PreferredOwners = [.. preferred.Select(name => new NodeName(name))],
                 Failback = preferred.Count == 0 ? Failback.Never : role.Failback,

@@ -60,6 +60,12 @@ internal static class NodeFailbackPlanner
                 .. from volume in cluster.Volumes
                 where Holds(volume, target, disk)
                 select $"{target} is the shared disk {volume.Id}. Correct --to.",
+                .. disk.SectorBytes > 512
+                    ?
+                    [
+                        $"{target} has sectors of {disk.SectorBytes} bytes, and the node's disk boots only from sectors of 512.",
+                    ]
+                    : (string[])[],
                 .. movedTo is null
                     ? failback
                         .Check()

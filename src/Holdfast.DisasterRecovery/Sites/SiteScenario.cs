@@ -169,6 +169,7 @@ internal sealed class SiteScenario : IDisasterScenario
             );
             var lost = await StorageScenario.SurveyAsync(
                 context,
+                layout,
                 volume,
                 selected[volume.Id],
                 declared,

@@ -13,6 +13,9 @@ namespace Holdfast.DisasterRecovery.Storage;
 /// <summary>Idempotent changes to the roles of a cluster, which may be the appliance's own.</summary>
 internal sealed class ClusterRoles(IClusterClient cluster, DisasterRecoveryContext context)
 {
+    /// <summary>Gets the codes with which the start of a role fails for good.</summary>
+    public static IReadOnlyList<string> StartErrors { get; } = ["role.failed", "role.blocked"];
+
     public IClusterClient Api => cluster;
 
     public static async Task<ClusterRoles> ConnectAsync(
@@ -101,6 +104,21 @@ internal sealed class ClusterRoles(IClusterClient cluster, DisasterRecoveryConte
             await new RoleWatch(context, cluster).UntilStartedAsync(role, cancellationToken);
     }
 
+    /// <summary>Starts roles, and returns when their programs have also kept running.</summary>
+    public async Task StartAndSettleAsync(IReadOnlyCollection<string> roles, CancellationToken cancellationToken)
+    {
+        foreach (var role in roles)
+            await cluster.CallAsync(RoleApi.Start.At(role), cancellationToken);
+        foreach (var role in roles)
+            await new RoleWatch(context, cluster).UntilAsync(role, IsDecided, cancellationToken);
+
+        static bool IsDecided(RoleSummary role) =>
+            role.Desired == DesiredState.Offline || IsSettled(RoleWatch.RequireNotFailed(role));
+    }
+
+    public async Task<bool> IsRunningAsync(string role, CancellationToken cancellationToken) =>
+        IsSettled((await cluster.CallAsync(RoleApi.Get.At(role), cancellationToken)).Summary);
+
     /// <summary>Deletes those of these roles that exist, and returns when they are gone.</summary>
     public async Task DeleteAsync(IReadOnlyCollection<string> names, CancellationToken cancellationToken)
     {
@@ -134,6 +152,9 @@ internal sealed class ClusterRoles(IClusterClient cluster, DisasterRecoveryConte
             // Nothing is left to change.
         }
     }
+
+    private static bool IsSettled(RoleSummary role) =>
+        role is { State: "online", Settling: false, Desired: DesiredState.Online };
 
     private static bool IsStopped(RoleSummary role) =>
         RoleWatch.Overruled(role, DesiredState.Offline) is { } started

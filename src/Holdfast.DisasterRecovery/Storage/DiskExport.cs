@@ -1,7 +1,7 @@
 using Holdfast.Cluster.ReplicatedDisks;
 using Holdfast.Contracts.DisasterRecovery;
-using Holdfast.Contracts.Formatting;
 using Holdfast.Contracts.ReplicatedDisks;
+using Holdfast.DisasterRecovery.Appliances;
 using Holdfast.Linux.Iscsi;
 
 namespace Holdfast.DisasterRecovery.Storage;
@@ -28,46 +28,27 @@ internal sealed record DiskExport(string Disk, string Role, string Node, string 
             return (null, "A failback to a replicated disk needs 'holdfast cluster upgrade --finish' first.");
         if (disk.Role is { } user && user != role)
             return (null, $"Role {user} uses replicated disk {disk.Name}. Correct --to.");
-        var copy = disk
-            .Copies.Where(one => one.State == ReplicaState.Current && owners.Contains(one.Node))
-            .Where(one => upNodes.Contains(one.Node))
-            .MaxBy(one => one.Node == disk.Owner);
-        if (copy is null)
+        var current = disk.Copies.Where(one => one.State == ReplicaState.Current && owners.Contains(one.Node)).ToList();
+        if (current.Where(one => upNodes.Contains(one.Node)).MaxBy(one => one.Node == disk.Owner) is not { } copy)
             return (
                 null,
-                $"No possible owner of role {standIn.Volume.Role} is up with a current copy of replicated disk "
-                    + $"{disk.Name}. If its devices are lost, run 'holdfast disk delete' and 'holdfast disk create'."
+                current is [var down, ..]
+                    ? $"Node {down.Node}, which has a current copy of replicated disk {disk.Name}, is down. Start it."
+                    : $"No possible owner of role {standIn.Volume.Role} has a current copy of replicated disk "
+                        + $"{disk.Name}. See 'holdfast disk status {disk.Name}'. Only if its devices are lost, run "
+                        + "'holdfast disk delete' and 'holdfast disk create'."
             );
 
         // The disk's own port is unique in the cluster, and does not change between two plans.
         var port = disk.Port + (disk.Port + PortOffset > ushort.MaxValue ? -PortOffset : PortOffset);
         var address = cluster.Nodes.First(node => node.Name == copy.Node).Address;
-        return (
-            new(
-                disk.Name,
-                role,
-                copy.Node,
-                $"{new IscsiLun(address, port, $"iqn.2026-01.invalid.holdfast:{role}", 0)}"
-            ),
-            null
-        );
+        return (new(disk.Name, role, copy.Node, $"{ServedLun.At(address, port, role)}"), null);
     }
 
-    /// <summary>The role's declaration. It writes through, so that a restart of its node loses no write.</summary>
     /// <param name="secret">The reference of a sealed CHAP secret.</param>
     public string Declare(string secret)
     {
-        var lun = IscsiLun.Parse(Url)!;
-        var target = new YamlMap()
-            .Add("type", "iscsi-target")
-            .Add("address", lun.Host)
-            .Add("port", $"{lun.Port}")
-            .Add("iqn", lun.Target)
-            .Add("chap-user", StandIn.ChapUser)
-            .Add("chap-secret-file", secret)
-            .Add("images", [DiskRecords.DevicePrefix + Disk])
-            .Add("state", $"/run/holdfast-failback/{Role}.{Disk}");
-        var role = new YamlMap().Add("possible-owners", [Node]).Add("resources", new YamlMap().Add("lun", target));
-        return $"{new YamlMap().Add("roles", new YamlMap().Add(Role, role))}";
+        var target = ServedLun.Declare(IscsiLun.Parse(Url)!, secret, $"/run/holdfast-failback/{Role}.{Disk}");
+        return Appliance.DeclareOn(Node, Role, "lun", target.Add("images", [DiskRecords.DevicePrefix + Disk]));
     }
 }

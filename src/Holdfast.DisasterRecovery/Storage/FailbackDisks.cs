@@ -1,3 +1,4 @@
+using Holdfast.Agent.Resources.Disks;
 using Holdfast.Leash.Protocol;
 
 namespace Holdfast.DisasterRecovery.Storage;
@@ -8,7 +9,12 @@ internal sealed class FailbackDisks : IFailbackDisks
         DisasterRecoveryContext context,
         VolumeFailback volume,
         CancellationToken stop
-    ) => (await new RepairedDisk(volume, context.Time).AttachAsync(stop)).Path;
+    )
+    {
+        var device = (await new RepairedDisk(volume, context.Time).AttachAsync(stop)).Path;
+        DiskInspector.DropCache(device); // A node may have written since the appliance last read it.
+        return device;
+    }
 
     public Task RequireAsync(string device, TargetDiskCheck check, CancellationToken stop) =>
         check.RequireAsync(device, stop);

@@ -33,6 +33,9 @@ internal sealed record RepairedVolume(VolumeFailback Failback, DiskFacts? Disk)
     /// <summary>Gets that device as each node sees it, unless it is an iSCSI URL.</summary>
     public IReadOnlyList<(string Node, DiskFacts Disk)> OnNodes { get; init; } = [];
 
+    /// <summary>Gets the stand-in as the role's owner sees it; null if the role is not running.</summary>
+    public DiskFacts? Served { get; init; }
+
     /// <summary>Gets the device that an earlier failback has already moved the volume to.</summary>
     public string? MovedTo { get; init; }
 
@@ -151,7 +154,7 @@ internal static class FailbackPlanner
     {
         var (standIn, target, declared) = volume.Failback;
         return $"{target} ({TargetDiskCheck.Describe(volume.Disk!)}) gets the content of {standIn.Volume.Id}, "
-            + $"whose device becomes {declared.Device}. The appliance's copy is deleted afterwards.";
+            + $"whose device becomes {declared.Device}. The appliance's copy is deleted once the role runs there.";
     }
 
     private static IEnumerable<string> BlockersOf(RepairedVolume volume)
@@ -170,6 +173,12 @@ internal static class FailbackPlanner
         else if (volume.MovedTo != disk.Path)
         {
             yield return $"{id} has already moved to {volume.MovedTo}. Name that disk in --to.";
+        }
+
+        if (volume.Served?.FileSystemSectorBytes is { } most && SectorBytesOf(volume) is { } sector && sector > most)
+        {
+            yield return $"{failback.Target} has sectors of {sector} bytes, and the file system of {id} cannot be "
+                + $"mounted on sectors of more than {most}. Choose a disk with smaller sectors.";
         }
 
         // Otherwise the roles could start on the stale original, and lose every change since the recovery.
@@ -212,6 +221,18 @@ internal static class FailbackPlanner
                 + "The appliance must reach that port.";
         }
 
+        if (volume.Served?.FileSystemSectorBytes is null && SectorBytesOf(volume) is > 512 and var sector)
+        {
+            yield return $"{target} has sectors of {sector} bytes. It is not known whether the file system of "
+                + $"{standIn.Volume.Id} can be mounted on those.";
+        }
+
+        if (!volume.IsWantedOnline)
+        {
+            yield return $"Role {standIn.Volume.Role} is stopped, so it is not tried on {target}, and the appliance "
+                + "keeps its copy.";
+        }
+
         if (standIn.BackupSchedule is not null)
             yield return $"No image backups of {standIn.Volume.Id} are made during the copy.";
         if (standIn.PausedJobs.Count > 0 && declared.Device != standIn.Original.Device)
@@ -220,6 +241,9 @@ internal static class FailbackPlanner
                 + "lost disk. Change their path, then resume them.";
         }
     }
+
+    private static int? SectorBytesOf(RepairedVolume volume) =>
+        volume.OnNodes.Max(seen => seen.Disk.SectorBytes) ?? volume.Disk?.SectorBytes;
 
     private static bool IsVerified(RepairedVolume volume) =>
         (IsSameEverywhere(volume.Failback.Target) && volume.Failback.Declared.Device == volume.Failback.Target)

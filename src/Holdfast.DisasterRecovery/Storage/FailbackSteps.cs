@@ -1,3 +1,4 @@
+using Holdfast.Blocks.Overlays;
 using Holdfast.Contracts;
 using Holdfast.Contracts.DisasterRecovery;
 using Holdfast.Contracts.Disks;
@@ -8,7 +9,7 @@ namespace Holdfast.DisasterRecovery.Storage;
 /// <summary>The steps of a storage failback. The roles are stopped only from the switch to their start.</summary>
 internal sealed class FailbackSteps(RecoveryPlan plan, IFailbackDisks? targets = null)
 {
-    private readonly IFailbackDisks _targets = targets ?? new FailbackDisks();
+    private readonly ExportingDisks _targets = new(targets ?? new FailbackDisks(), plan.ClusterId);
     private readonly List<VolumeFailback> _volumes = PlanParameters.Volumes.Read(
         plan,
         StorageJson.Default.VolumeFailback
@@ -22,7 +23,9 @@ internal sealed class FailbackSteps(RecoveryPlan plan, IFailbackDisks? targets =
         {
             var id = one.StandIn.Volume.Id;
             yield return new($"check:{id}", $"Check {one.Target} again", (c, stop) => CheckAsync(c, one, stop));
-            foreach (var save in SafetyCopyStep.For(plan, id, (context, stop) => AttachAsync(context, one, stop)))
+            foreach (
+                var save in SafetyCopyStep.For(plan, id, (context, stop) => _targets.AttachAsync(context, one, stop))
+            )
                 yield return save;
             yield return new($"copy:{id}", $"Copy {id} to it while the role runs", (context, stop) =>
                 CopyAsync(context, one, stop)
@@ -30,8 +33,11 @@ internal sealed class FailbackSteps(RecoveryPlan plan, IFailbackDisks? targets =
         }
 
         yield return new("switch", $"Stop {string.Join(", ", Roles)} and switch to the copies", SwitchAsync);
-        if (StorageSteps.StartStep(plan) is { } start)
-            yield return start;
+        if (StorageSteps.StartedBy(plan) is [_, ..] started)
+            yield return new("start", $"Start {string.Join(", ", started)}", StartAsync)
+            {
+                FinalErrors = ClusterRoles.StartErrors,
+            };
         yield return new("clean-up", "Delete the appliance's copies", CleanUpAsync);
         foreach (var role in Roles)
         {
@@ -43,61 +49,56 @@ internal sealed class FailbackSteps(RecoveryPlan plan, IFailbackDisks? targets =
         }
     }
 
-    public async Task<string> CancelAsync(DisasterRecoveryContext context, CancellationToken cancellationToken)
+    /// <summary>Returns each role to the appliance, unless it runs on its repaired disks.</summary>
+    public Task<string> CancelAsync(DisasterRecoveryContext context, CancellationToken cancellationToken) =>
+        TakeBackAsync(
+            context,
+            mayHaveStopped: plan.Steps.TakeWhile(step => step.Id != "switch").All(step => step.Done),
+            cancellationToken
+        );
+
+    private async Task<string> TakeBackAsync(
+        DisasterRecoveryContext context,
+        bool mayHaveStopped,
+        CancellationToken cancellationToken
+    )
     {
-        // The role that served a replicated disk may be gone, and then the appliance cannot serve the volume again.
-        if (
-            _volumes.Exists(one => one.Export is not null)
-            && _volumes.TrueForAll(one => StandInTarget.HasMoved(one.StandIn))
-        )
-            await SwitchAsync(context, cancellationToken);
         var cluster = await ClusterRoles.ConnectAsync(context, plan.ClusterId, cancellationToken);
-        if (await IsSwitchedAsync(cluster, cancellationToken))
-        {
-            return "The roles use the repaired disks. Start them with 'holdfast role start', resume their image jobs, "
-                + "and delete the appliance's copies with 'holdfast recovery discard'.";
-        }
-
-        await GuardOriginalsAsync(cluster, isGuarded: true, cancellationToken);
+        var hasRun = plan.Steps.Any(step => step is { Id: "start", Done: true });
         List<string> states = [];
-        foreach (var one in _volumes)
+        foreach (var volumes in _volumes.GroupBy(one => one.StandIn.Volume.Role))
         {
-            var (target, id) = (new StandInTarget(context, one.StandIn), one.StandIn.Volume.Id);
-            await new ClusterRoles(context.LocalAgent!, context).StartAsync([one.StandIn.Name], cancellationToken);
-            await target.ResumeBackupsAsync(cancellationToken);
-            if (StandInTarget.HasMoved(one.StandIn))
-            {
-                states.Add($"The appliance serves {id} from {one.Target}; do not change that disk.");
-                continue;
-            }
-
-            if ((await target.Mirror.ReadAsync(cancellationToken)).HasMirror())
-                await target.Mirror.EndAsync(cancel: true, cancellationToken);
-            await DetachAsync(context, one, cancellationToken);
-            states.Add($"The appliance still serves {id}, and {one.Target} is not a usable copy.");
+            var (role, isStarted) = (volumes.Key, StorageSteps.StartedBy(plan).Contains(volumes.Key));
+            var device = (await cluster.ReadDiskAsync(volumes.First().StandIn.Volume, cancellationToken)).Disk.Device;
+            var isFinal =
+                !volumes.All(one => StandInFiles.HasRecovery(one.StandIn.StateDirectory))
+                || (
+                    device != volumes.First().StandIn.Url
+                    && ((hasRun && isStarted) || await cluster.IsRunningAsync(role, cancellationToken))
+                );
+            states.AddRange(
+                isFinal
+                    ?
+                    [
+                        $"Role {role} has run on its repaired disks, and stays there. Resume its image jobs, and delete "
+                            + "the appliance's outdated copies with 'holdfast recovery discard'.",
+                    ]
+                    : await new FailbackReversal(context, cluster, _targets, [.. volumes]).RunAsync(
+                        isStarted && mayHaveStopped,
+                        cancellationToken
+                    )
+            );
         }
 
-        return $"{string.Join(' ', states)} If a role was stopped, start it with 'holdfast role start'.";
+        return string.Join(' ', states);
     }
 
-    private async Task<string> AttachAsync(DisasterRecoveryContext context, VolumeFailback one, CancellationToken stop)
+    private async Task StartAsync(DisasterRecoveryContext context, CancellationToken cancellationToken)
     {
-        if (one.Export is { } export)
-        {
-            var cluster = await ClusterRoles.ConnectAsync(context, plan.ClusterId, stop);
-            var secret = await cluster.SealAsync(one.StandIn, StandInFiles.ReadSecret(one.StandIn.SecretFile), stop);
-            await cluster.ApplyAsync(export.Declare(secret), dryRun: false, stop);
-            await cluster.StartAsync([export.Role], stop);
-        }
-
-        return await _targets.AttachAsync(context, one, stop);
-    }
-
-    private async Task DetachAsync(DisasterRecoveryContext context, VolumeFailback one, CancellationToken stop)
-    {
-        await _targets.DetachAsync(context, one, stop);
-        if (one.Export is { } export)
-            await (await ClusterRoles.ConnectAsync(context, plan.ClusterId, stop)).DeleteAsync([export.Role], stop);
+        // An interrupted cancel may have returned the roles to the appliance.
+        await SwitchAsync(context, cancellationToken);
+        var cluster = await ClusterRoles.ConnectAsync(context, plan.ClusterId, cancellationToken);
+        await cluster.StartAndSettleAsync(StorageSteps.StartedBy(plan), cancellationToken);
     }
 
     private async Task CheckAsync(
@@ -106,7 +107,7 @@ internal sealed class FailbackSteps(RecoveryPlan plan, IFailbackDisks? targets =
         CancellationToken cancellationToken
     )
     {
-        var device = await AttachAsync(context, one, cancellationToken);
+        var device = await _targets.AttachAsync(context, one, cancellationToken);
         if (!StandInTarget.HasMoved(one.StandIn))
             await _targets.RequireAsync(device, FailbackPlanner.CheckOf(one), cancellationToken);
     }
@@ -121,9 +122,17 @@ internal sealed class FailbackSteps(RecoveryPlan plan, IFailbackDisks? targets =
         if (StandInTarget.HasMoved(one.StandIn))
             return;
         var target = new StandInTarget(context, one.StandIn);
-        var device = await AttachAsync(context, one, cancellationToken);
+        var device = await _targets.AttachAsync(context, one, cancellationToken);
         await target.PauseBackupsAsync(cancellationToken);
-        await target.Mirror.CopyAsync(device, () => ClearReservation(device, one), cancellationToken);
+        try
+        {
+            await target.Mirror.CopyAsync(device, () => ClearReservation(device, one), cancellationToken);
+        }
+        catch (HoldfastException error) when (error.Code == OverlayDisk.MirrorFailedCode)
+        {
+            await target.ResumeBackupsAsync(cancellationToken);
+            throw;
+        }
     }
 
     // The role could not release the disk that it lost, and that reservation would refuse the copy's writes.
@@ -195,6 +204,25 @@ internal sealed class FailbackSteps(RecoveryPlan plan, IFailbackDisks? targets =
 
         await TryDeclarationsAsync(cluster, disks, cancellationToken);
         await cluster.StopAsync(Roles, cancellationToken);
+        try
+        {
+            await MoveAsync(context, cluster, disks, cancellationToken);
+        }
+        catch (HoldfastException error) when (!Retry.IsOutage(error))
+        {
+            // The service must not wait for somebody to read this.
+            var state = await TakeBackAsync(context, mayHaveStopped: true, cancellationToken);
+            throw new HoldfastException(error.Kind, error.Code, $"{error.Message} {state}", error.Hint, error);
+        }
+    }
+
+    private async Task MoveAsync(
+        DisasterRecoveryContext context,
+        ClusterRoles cluster,
+        List<(LayoutVolume Volume, DiskDeclaration Disk)> disks,
+        CancellationToken cancellationToken
+    )
+    {
         foreach (var one in _volumes.Where(one => !StandInTarget.HasMoved(one.StandIn)))
             await new StandInTarget(context, one.StandIn).Mirror.EndAsync(cancel: false, cancellationToken);
 
@@ -202,7 +230,7 @@ internal sealed class FailbackSteps(RecoveryPlan plan, IFailbackDisks? targets =
         var appliance = new ClusterRoles(context.LocalAgent!, context);
         await appliance.StopAsync(_volumes.Select(one => one.StandIn.Name), cancellationToken);
         foreach (var one in _volumes.Where(one => one.Export is not null))
-            await DetachAsync(context, one, cancellationToken);
+            await _targets.DetachAsync(context, one, cancellationToken);
 
         // Not earlier: until a mirror is finished, it can fail and leave its target outdated.
         await GuardOriginalsAsync(cluster, isGuarded: false, cancellationToken);
@@ -240,13 +268,29 @@ internal sealed class FailbackSteps(RecoveryPlan plan, IFailbackDisks? targets =
             if (!File.Exists(standIn.SecretFile))
                 continue;
 
+            var target = new StandInTarget(context, standIn);
+            var isFinal =
+                !StandInFiles.HasRecovery(standIn.StateDirectory)
+                || await cluster.IsRunningAsync(standIn.Volume.Role, cancellationToken);
+
             // The cluster refuses this while a role still uses the appliance's LUN, and then nothing is deleted.
             var secret = ClusterRoles.ReferenceOf(standIn, StandInFiles.ReadSecret(standIn.SecretFile));
             await cluster.Api.CallAsync(NodeVaultApi.DeletePassword, new(secret), cancellationToken);
             foreach (var job in one.Declared.Device == standIn.Original.Device ? standIn.PausedJobs : [])
                 await cluster.CallIfPresentAsync(JobApi.Resume.At(job), cancellationToken);
-            await DetachAsync(context, one, cancellationToken);
-            await new StandInTarget(context, standIn).DiscardAsync(cancellationToken);
+            await _targets.DetachAsync(context, one, cancellationToken);
+            if (isFinal)
+            {
+                await target.DiscardAsync(cancellationToken);
+                continue;
+            }
+
+            await target.DeleteBackupsAsync(cancellationToken);
+            context.Warn(
+                $"Role {standIn.Volume.Role} is not running, so the appliance keeps its copy of {standIn.Volume.Id}. "
+                    + $"Once the role runs on {one.Declared.Device}, run 'holdfast recovery discard {standIn.Recovery}'. "
+                    + $"If it does not start there, 'holdfast recover storage --volumes {standIn.Volume.Id}' returns to that copy."
+            );
         }
     }
 }

@@ -4,6 +4,7 @@ using Holdfast.Contracts.DisasterRecovery;
 using Holdfast.Contracts.Disks;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.ReplicatedDisks;
+using Holdfast.DisasterRecovery.Manifests;
 
 namespace Holdfast.DisasterRecovery.Storage;
 
@@ -30,6 +31,17 @@ internal sealed class FailbackSurvey(
             volume = volume with
             {
                 IsWantedOnline = role.Desired == DesiredState.Online,
+                Served = (
+                    await VolumeInspection.RunAsync(
+                        cluster.Api,
+                        standIn.Volume with
+                        {
+                            Device = standIn.Url,
+                            Owners = owners,
+                        },
+                        stop
+                    )
+                ).Disk,
                 MovedTo = served.Disks is [{ HasOverlay: false } moved] ? moved.Path : null,
                 Blockers = role.Maintenance is null
                     ? volume.Blockers

@@ -42,6 +42,30 @@ internal sealed record StandIn(
     /// <summary>Gets when the appliance continues the chain of image snapshots; null if it does not.</summary>
     public string? BackupSchedule { get; init; }
 
+    /// <summary>Gets the sector size of a LUN that is built from files; null for 512 bytes.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? SectorBytes { get; init; }
+
+    /// <summary>Gets the mount points of the role's disks by volume ID, if it has several.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyDictionary<string, string>? RoleDisks { get; init; }
+
+    /// <summary>Gets, in a plan, whether the role returns to the copy that a failback has left here.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsResumed { get; init; }
+
+    /// <summary>Gets when the copy that a failback has left here was last written; null if there is none.</summary>
+    [JsonIgnore]
+    public DateTimeOffset? KeptSince { get; init; }
+
+    /// <summary>Gets whether that copy has all that the failback's target got from the appliance.</summary>
+    [JsonIgnore]
+    public bool IsKeptWhole { get; init; }
+
+    /// <summary>Gets whether an earlier release has put the image of its files into <see cref="ImageVault"/>.</summary>
+    [JsonIgnore]
+    public bool HasTemporaryVault { get; init; }
+
     /// <summary>Gets whether only this record is left, as after <c>holdfast recovery discard</c>.</summary>
     [JsonIgnore]
     public bool IsDiscarded { get; init; }
@@ -52,6 +76,9 @@ internal sealed record StandIn(
     /// <summary>Gets the file system that a file snapshot is restored into.</summary>
     [JsonIgnore]
     public string FileSystem => Volume.FileSystem ?? Volume.Disk?.Content ?? "ext4";
+
+    [JsonIgnore]
+    public string? Uuid => Volume.Disk?.Uuid ?? Volume.ExpectedUuid;
 
     /// <summary>Gets the device that old configuration files name, even if another appliance stood in since.</summary>
     [JsonIgnore]
@@ -73,7 +100,10 @@ internal sealed record StandIn(
     [JsonIgnore]
     public string SecretFile => Path.Join(Directory, "chap.secret");
 
-    /// <summary>Gets the vault that holds the image that was made from a file snapshot.</summary>
+    /// <summary>Gets the image that was built from a file snapshot, until the recovery has taken it over.</summary>
+    [JsonIgnore]
+    public string BuiltDisk => Path.Join(Directory, "disk.img");
+
     [JsonIgnore]
     public string ImageVault => Path.Join(Directory, "vault");
 
@@ -91,5 +121,5 @@ internal sealed record StandIn(
     }
 
     public static string UrlOf(Appliance appliance, int port, string name) =>
-        $"{new IscsiLun(appliance.Address, port, $"iqn.2026-01.invalid.holdfast:{name}", 0)}";
+        $"{ServedLun.At(appliance.Address, port, name)}";
 }

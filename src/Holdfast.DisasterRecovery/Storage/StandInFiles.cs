@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Holdfast.Blocks.Overlays;
 using Holdfast.DisasterRecovery.Appliances;
 using Holdfast.Linux.Files;
 
@@ -15,19 +16,18 @@ internal static class StandInFiles
                 .. from directory in Directory.Exists(appliance.Volumes)
                     ? Directory.GetDirectories(appliance.Volumes)
                     : []
-                let file = Path.Join(directory, RecordName)
-                where File.Exists(file)
-                let standIn = VersionedJson.Read(
-                    File.ReadAllBytes(file),
-                    StandIn.CurrentVersion,
-                    StorageJson.Default.StandIn
-                )
-                select standIn with
-                {
-                    IsDiscarded = !HasRecovery(standIn.StateDirectory),
-                },
+                where File.Exists(Path.Join(directory, RecordName))
+                select Read(directory),
             ]
         );
+
+    /// <summary>Returns the volume whose LUN is this recovery; null if it is any other recovery.</summary>
+    public static StandIn? FindServedBy(string recovery, string stateDirectory) =>
+        Path.GetDirectoryName(stateDirectory) is { } directory
+        && recovery == $"{Path.GetFileName(directory)}.lun"
+        && File.Exists(Path.Join(directory, RecordName))
+            ? Access(directory, () => Read(directory))
+            : null;
 
     /// <summary>Whether a LUN or virtual machine has been started with this state directory, and not discarded.</summary>
     public static bool HasRecovery(string stateDirectory) => File.Exists(Path.Join(stateDirectory, "recovery.json"));
@@ -39,7 +39,7 @@ internal static class StandInFiles
             ApplianceSecrets.CreateDirectory(standIn.Directory);
             if (!File.Exists(standIn.SecretFile))
                 ApplianceSecrets.Write(standIn.SecretFile, ApplianceSecrets.Generate());
-            var json = JsonSerializer.Serialize(standIn, StorageJson.Default.StandIn);
+            var json = JsonSerializer.Serialize(standIn with { IsResumed = false }, StorageJson.Default.StandIn);
             ApplianceSecrets.Write(Path.Join(standIn.Directory, RecordName), json);
             return true;
         });
@@ -58,6 +58,20 @@ internal static class StandInFiles
             DurableFolder.Sync(Path.GetDirectoryName(directory)!);
             return true;
         });
+
+    private static StandIn Read(string directory)
+    {
+        var json = File.ReadAllBytes(Path.Join(directory, RecordName));
+        var standIn = VersionedJson.Read(json, StandIn.CurrentVersion, StorageJson.Default.StandIn);
+        var moved = new MovedDisk(standIn.StateDirectory, disk: 0);
+        return standIn with
+        {
+            IsDiscarded = !HasRecovery(standIn.StateDirectory),
+            HasTemporaryVault = Directory.Exists(standIn.ImageVault),
+            KeptSince = moved.OverlayTime,
+            IsKeptWhole = moved.IsOverlayCurrent,
+        };
+    }
 
     /// <summary>Reports a failure to use a file of the appliance as <c>recover.appliance-file</c>.</summary>
     public static T Access<T>(string path, Func<T> action)

@@ -1,27 +1,16 @@
 using System.ComponentModel;
 using Holdfast.Cluster.Roles;
 using Holdfast.DisasterRecovery.Volumes;
+using Holdfast.Linux.Files;
 using Holdfast.Linux.Mounts;
-using Holdfast.Protection.Backups;
-using Holdfast.Protection.Patterns;
-using Holdfast.Protection.Reporting;
-using Holdfast.Protection.Restores;
-using Holdfast.Protection.Volumes;
-using Holdfast.Vault.Backends;
-using Holdfast.Vault.Crypto;
-using Holdfast.Vault.Repository;
 using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.DisasterRecovery.Storage;
 
-/// <summary>
-/// Turns a file snapshot into an image snapshot in the volume's own vault, because only a disk that is based on a
-/// snapshot can be mirrored back (ADR 91).
-/// </summary>
+/// <summary>Builds the disk that a stand-in's overlay is based on from a file snapshot (ADR 178).</summary>
 internal sealed class StandInImage(DisasterRecoveryContext context, StandIn standIn)
 {
-    // The password is random, so stretching it would only delay each start.
-    private static readonly ScryptParameters KeyDerivation = new(1024, 8, 1);
+    private const int LargestSector = 4096;
 
     private string Work => Path.Join(standIn.Directory, "work");
 
@@ -29,20 +18,35 @@ internal sealed class StandInImage(DisasterRecoveryContext context, StandIn stan
 
     private string MountPoint => Path.Join(Work, "mount", Path.GetFileName(standIn.Volume.Path));
 
-    private bool IsStored =>
-        new DirectoryInfo(Path.Join(standIn.ImageVault, "snapshots")) is { Exists: true } snapshots
-        && snapshots.EnumerateFiles().Any(file => file.Name.All(char.IsAsciiHexDigitLower));
+    /// <summary>The file system to create. If the files allow, it can fail back to a disk with any sector size.</summary>
+    public static FileSystemTarget TargetOf(StandIn standIn, Snapshot snapshot, FileDemand? files)
+    {
+        var target = new FileSystemTarget(standIn.FileSystem, standIn.Bytes, LargestSector, standIn.Volume.MountOptions)
+        {
+            Recorded = MountNeeds.RecordedIn(snapshot, standIn.Volume.Id),
+        };
+        return files is null || FileSystemFit.Of(files, target).IsCertain
+            ? target
+            : target with
+            {
+                SectorBytes = standIn.SectorBytes,
+            };
+    }
 
+    /// <summary>No two builds are equal, so a disk that has an overlay is never built again.</summary>
     public async Task EnsureAsync(Snapshot snapshot, CancellationToken cancellationToken)
     {
         try
         {
             Delete(Work);
-            if (IsStored)
+            if (StandInFiles.HasRecovery(standIn.StateDirectory) || File.Exists(standIn.BuiltDisk))
                 return;
             Delete(standIn.ImageVault);
-            await RestoreAsync(snapshot, cancellationToken);
-            await StoreAsync(cancellationToken);
+            await BuildAsync(snapshot, cancellationToken);
+            using (var image = File.OpenHandle(Image, access: FileAccess.Write))
+                RandomAccess.FlushToDisk(image);
+            File.Move(Image, standIn.BuiltDisk);
+            DurableFolder.Sync(standIn.Directory);
             Delete(Work);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or Win32Exception)
@@ -70,25 +74,49 @@ internal sealed class StandInImage(DisasterRecoveryContext context, StandIn stan
             DetachedMount.TryDetach(mount);
     }
 
-    private async Task RestoreAsync(Snapshot snapshot, CancellationToken cancellationToken)
+    private async Task BuildAsync(Snapshot snapshot, CancellationToken stop)
     {
-        var (volume, type) = (standIn.Volume, standIn.FileSystem);
+        var volume = standIn.Volume;
+        var content = await SnapshotContent.ReadAsync(
+            await context.BlobsAsync(stop),
+            snapshot,
+            volume.Path,
+            standIn.RoleDisks,
+            stop
+        );
+        var target = TargetOf(standIn, snapshot, content?.Files);
         Directory.CreateDirectory(MountPoint);
         using (var image = File.Create(Image))
             image.SetLength(standIn.Bytes);
-        var format = new WriteBackOrder(volume.Resource, "", "", snapshot.LastingId, volume.Path, Image, standIn.Bytes)
+        var order = new WriteBackOrder(volume.Resource, "", "", snapshot.LastingId, volume.Path, Image, standIn.Bytes)
         {
-            FileSystem = type,
-            Uuid = volume.Disk?.Uuid ?? volume.ExpectedUuid,
+            FileSystem = target.Type,
+            Uuid = standIn.Uuid,
             Label = volume.Disk?.Label,
         };
-        await FileSystems.CreateAsync(format, cancellationToken);
+        var tuning = content?.Files is { } files ? FileSystemFit.Of(files, target).Arguments : [];
+        await FileSystems.CreateAsync(
+            order,
+            tuning,
+            MountNeeds.Of(target),
+            () => FillAsync(snapshot, target, stop),
+            stop
+        );
+    }
+
+    private async Task FillAsync(Snapshot snapshot, FileSystemTarget target, CancellationToken cancellationToken)
+    {
         using var loop = LoopDevice.Attach(Image, 0, standIn.Bytes);
-        using var mount = DetachedMount.Create(type, [$"source={loop.Path}"], readOnly: false);
+        var compression = target.Options.Where(option => option.StartsWith("compress", StringComparison.Ordinal));
+        using var mount = DetachedMount.Create(target.Type, [$"source={loop.Path}", .. compression], readOnly: false);
         mount.Attach(MountPoint);
         try
         {
-            await RestoreFilesAsync(snapshot, cancellationToken);
+            var files = new VolumeFiles(context.Vault, snapshot, standIn.Volume.Path, context.Time)
+            {
+                RoleDisks = standIn.RoleDisks,
+            };
+            await files.RestoreAsync(Path.GetDirectoryName(MountPoint)!, cancellationToken);
 
             // Unlike an unmount, this writes everything even if a new namespace has copied the mount.
             DetachedMount.MakeReadOnly(MountPoint);
@@ -97,41 +125,5 @@ internal sealed class StandInImage(DisasterRecoveryContext context, StandIn stan
         {
             Unmount();
         }
-    }
-
-    // As an entry of its parent, so that the volume's root gets its owner and mode too.
-    private async Task RestoreFilesAsync(Snapshot snapshot, CancellationToken cancellationToken)
-    {
-        var (vault, path) = (context.Vault, standIn.Volume.Path);
-        FileIssue? first = null;
-        var request = new RestoreRequest
-        {
-            Tree = await TreeRestore.FindAsync(vault, snapshot.Tree, PathParts.Parent(path), cancellationToken),
-            Target = Path.GetDirectoryName(MountPoint)!,
-            Selection = new() { Includes = new([OtherVolumes.PatternOf($"/{Path.GetFileName(path)}")]) },
-            OnIssue = issue => first ??= issue,
-        };
-        var result = await new TreeRestore(vault, context.Time).RunAsync(request, cancellationToken);
-        if (result.Failures > 0 || !result.MatchedAny)
-        {
-            throw new HoldfastException(
-                ErrorKind.Conflict,
-                "restore.incomplete",
-                NameText.ForPeople(
-                    $"{standIn.Volume.Id} was not restored: {first?.Path ?? path}: {first?.Message ?? "not found"}"
-                ),
-                "Check the free space, and run 'holdfast vault check'."
-            );
-        }
-    }
-
-    private async Task StoreAsync(CancellationToken cancellationToken)
-    {
-        await using var backend = new DirectoryBackend(standIn.ImageVault);
-        using var password = VaultPassword.FromFile(standIn.SecretFile);
-        var options = new VaultInitOptions { KeyDerivation = KeyDerivation };
-        await using var vault = await VaultRepository.InitAsync(backend, password, options, cancellationToken);
-        var request = new VolumeSnapshotRequest { Path = Image, Host = standIn.Name };
-        await new VolumeSnapshotBackup(vault, context.Time).RunAsync(request, cancellationToken);
     }
 }

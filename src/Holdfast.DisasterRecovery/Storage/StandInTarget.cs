@@ -23,7 +23,27 @@ internal sealed class StandInTarget(DisasterRecoveryContext context, StandIn sta
     /// <summary>Whether a mirror was finished, so that the repaired disk has the only current data.</summary>
     public static bool HasMoved(StandIn standIn) => OverlayFiles.HasMoved(standIn.StateDirectory, disk: 0);
 
-    /// <summary>Declares the role. It writes through, so the nodes continue after a crash of the appliance.</summary>
+    /// <summary>Gets the overlay that a finished mirror has left.</summary>
+    public MovedDisk Moved => new(standIn.StateDirectory, disk: 0);
+
+    public Task StartAsync(CancellationToken cancellationToken) => Roles.StartAsync([standIn.Name], cancellationToken);
+
+    /// <summary>Returns the keys by which a role of the cluster uses the stand-in, and saves its secret there.</summary>
+    public async Task<DiskDeclaration> OfferAsync(ClusterRoles cluster, CancellationToken cancellationToken)
+    {
+        var secret = await cluster.SealAsync(standIn, StandInFiles.ReadSecret(standIn.SecretFile), cancellationToken);
+        return new(standIn.Url, StandIn.ChapUser, secret, standIn.Replaces);
+    }
+
+    /// <summary>Stops the LUN of a disk that has moved, so that it next serves the overlay again.</summary>
+    public async Task ReturnToOverlayAsync(CancellationToken cancellationToken)
+    {
+        if (!HasMoved(standIn))
+            return;
+        await Roles.StopAsync([standIn.Name], cancellationToken);
+        Moved.ReturnToOverlay();
+    }
+
     public async Task DeclareAsync(
         string vault,
         string passwordFile,
@@ -34,17 +54,11 @@ internal sealed class StandInTarget(DisasterRecoveryContext context, StandIn sta
         var appliance = await context.RequireApplianceAsync(cancellationToken);
         if (await ExistsAsync(cancellationToken))
             return;
-        var target = new YamlMap()
-            .Add("type", "iscsi-target")
-            .Add("address", standIn.Lun.Host)
-            .Add("port", $"{standIn.Lun.Port}")
-            .Add("iqn", standIn.Lun.Target)
-            .Add("chap-user", StandIn.ChapUser)
-            .Add("chap-secret-file", standIn.SecretFile)
+        var target = ServedLun
+            .Declare(standIn.Lun, standIn.SecretFile, standIn.StateDirectory)
             .Add("vault", vault)
             .Add("password-file", passwordFile)
-            .Add("snapshots", [snapshot])
-            .Add("state", standIn.StateDirectory);
+            .Add("snapshots", [snapshot]);
         await Roles.ApplyAsync(appliance.Declare(standIn.Name, "lun", target), dryRun: false, cancellationToken);
     }
 
@@ -87,10 +101,13 @@ internal sealed class StandInTarget(DisasterRecoveryContext context, StandIn sta
     public Task StopAsync(CancellationToken cancellationToken) =>
         Roles.CallIfPresentAsync(RoleApi.Stop.At(standIn.Name), cancellationToken);
 
+    public Task DeleteBackupsAsync(CancellationToken cancellationToken) =>
+        Roles.CallIfPresentAsync(RoleApi.Delete.At(standIn.BackupJob), cancellationToken);
+
     /// <summary>Deletes the job, the role, the overlay, the pin and the directory.</summary>
     public async Task DiscardAsync(CancellationToken cancellationToken)
     {
-        await Roles.CallIfPresentAsync(RoleApi.Delete.At(standIn.BackupJob), cancellationToken);
+        await DeleteBackupsAsync(cancellationToken);
         if (await ExistsAsync(cancellationToken))
         {
             var request = new DiscardRecoveryRequest(DiscardChanges: true);
@@ -99,6 +116,10 @@ internal sealed class StandInTarget(DisasterRecoveryContext context, StandIn sta
 
         StandInFiles.Delete(standIn.Directory);
     }
+
+    /// <summary>Whether it has an overlay, or a role that is about to create one.</summary>
+    public async Task<bool> IsBegunAsync(CancellationToken cancellationToken) =>
+        StandInFiles.HasRecovery(standIn.StateDirectory) || await ExistsAsync(cancellationToken);
 
     private async Task<bool> ExistsAsync(CancellationToken cancellationToken) =>
         (await Agent.CallAsync(RoleApi.List, cancellationToken)).Any(role => role.Name == standIn.Name);

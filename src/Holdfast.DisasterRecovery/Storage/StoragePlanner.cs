@@ -44,7 +44,11 @@ internal sealed record StorageFacts(
     IReadOnlyList<StandIn> StandIns,
     IReadOnlyCollection<int> BusyPorts,
     long FreeBytes
-);
+)
+{
+    /// <summary>Gets whether a role may return to a copy that a failback has left, instead of to a snapshot.</summary>
+    public bool MayResume { get; init; }
+}
 
 /// <summary>Plans <c>recover storage</c>. Pure.</summary>
 internal static class StoragePlanner
@@ -54,7 +58,7 @@ internal static class StoragePlanner
     public const string PasswordParameter = "password-file";
 
     private const double FixedSeconds = 15;
-    private const double RestoredBytesPerSecond = 50e6; // Written once, then read and stored once.
+    private const double RestoredBytesPerSecond = 50e6; // Written, and read back.
     private const long SmallestGuessedDisk = 1L << 30;
 
     public static RecoveryPlan Plan(StorageFacts facts)
@@ -64,13 +68,26 @@ internal static class StoragePlanner
         List<StandIn> standIns = [];
         foreach (var lost in facts.Volumes)
         {
-            if (facts.StandIns.Any(one => one.Serves(lost.Declared.Device)))
+            if (facts.StandIns.FirstOrDefault(one => one.Serves(lost.Declared.Device)) is { } served)
             {
-                (facts.AreNamed ? blockers : warnings).Add($"{lost.Volume.Id} is already served by this appliance.");
+                (facts.AreNamed ? blockers : warnings).Add(DescribeServed(served));
                 continue;
             }
 
-            blockers.AddRange(BlockersOf(lost, facts.AreNamed));
+            blockers.AddRange(RoleBlockers(lost, facts.AreNamed));
+            if (FindKept(lost, facts) is { } kept)
+            {
+                standIns.Add(
+                    kept with
+                    {
+                        IsResumed = true,
+                        PausedJobs = [.. kept.PausedJobs.Union(lost.ImageJobs.Select(job => job.Name))],
+                    }
+                );
+                continue;
+            }
+
+            blockers.AddRange(SnapshotBlockers(lost));
             warnings.AddRange(lost.SnapshotWarnings);
             if (lost is not { Snapshot: { } found, Content: { } content })
                 continue;
@@ -85,16 +102,17 @@ internal static class StoragePlanner
             );
             var standIn = StandInFor(lost, snapshot, facts, standIns);
             standIns.Add(standIn);
-            if (!standIn.IsImage && !FileSystems.Types.Contains(standIn.FileSystem))
-                blockers.Add($"{lost.Volume.Id} has a file snapshot, but {standIn.FileSystem} cannot be created.");
+            if (!standIn.IsImage)
+                CheckFileSystem(lost, standIn, blockers, warnings);
             warnings.AddRange(WarningsOf(lost, standIn, facts));
         }
 
-        var restored = standIns.Where(one => !one.IsImage).Sum(one => one.Snapshot.Bytes);
-        if (2 * restored > facts.FreeBytes)
+        var restored = standIns.Where(one => !one.IsImage && !one.IsResumed).Sum(one => one.Snapshot.Bytes);
+        var needed = restored + (restored / 4); // The file system has its own structures too.
+        if (needed > facts.FreeBytes)
         {
             blockers.Add(
-                $"Restoring the files needs {SizeText.Format(2 * restored)} in {facts.Appliance.Directory}, "
+                $"Restoring the files needs {SizeText.Format(needed)} in {facts.Appliance.Directory}, "
                     + $"which has {SizeText.Format(facts.FreeBytes)} free."
             );
         }
@@ -114,8 +132,7 @@ internal static class StoragePlanner
             Overwrites =
             [
                 .. standIns.Select(one =>
-                    $"The device of {one.Volume.Id} changes from {one.Volume.Device} to {one.Url}. Changes since "
-                    + $"{Phrases.Instant(one.Snapshot.Time)} are not recovered. The original disk is not touched."
+                    DescribeChange(one, facts.Volumes.First(lost => lost.Volume.Id == one.Volume.Id))
                 ),
             ],
             EstimatedSeconds = FixedSeconds + (restored / RestoredBytesPerSecond),
@@ -127,25 +144,85 @@ internal static class StoragePlanner
                     new(StartParameter, string.Join(',', standIns.Select(one => one.Volume.Role).Intersect(started)))
                 )
                 .Append(new(PasswordParameter, facts.PasswordFile ?? ""))
-                .Concat(CanFork(facts, standIns) ? [ClosingSteps.ForkParameter(ForkOf(standIns))] : [])
+                .Concat(ForkOf(facts, standIns) is { } fork ? [ClosingSteps.ForkParameter(fork)] : [])
                 .ToDictionary(),
         };
     }
 
-    private static bool CanFork(StorageFacts facts, List<StandIn> standIns) =>
-        standIns.Count > 0 && facts.Cluster.RecordFormat >= RecoveryFork.SinceFormat;
+    // A copy that a failback has left is newer than every snapshot, so a return to it abandons none.
+    private static RecoveryFork? ForkOf(StorageFacts facts, List<StandIn> standIns) =>
+        standIns.FindAll(one => !one.IsResumed) is [_, ..] restored
+        && facts.Cluster.RecordFormat >= RecoveryFork.SinceFormat
+            ? new(
+                restored.ConvertAll(one => ForkHistory.KeyOfVolume(one.Volume.Id)),
+                restored.Max(one => one.Snapshot.Time)
+            )
+            : null;
 
-    private static RecoveryFork ForkOf(List<StandIn> standIns) =>
-        new(standIns.ConvertAll(one => ForkHistory.KeyOfVolume(one.Volume.Id)), standIns.Max(one => one.Snapshot.Time));
+    /// <summary>The copy that a failback has left, if it has newer data than the snapshot.</summary>
+    private static StandIn? FindKept(LostVolume lost, StorageFacts facts) =>
+        facts
+            .StandIns.Where(one => one is { IsDiscarded: false, KeptSince: not null } && facts.MayResume)
+            .Where(one => one.ClusterId == facts.Cluster.Id && one.Volume.Id == lost.Volume.Id)
+            .MaxBy(one => one.KeptSince)
+            is { } kept
+        && (HasEveryWrite(kept, lost) || !(lost.Snapshot?.Time >= kept.KeptSince))
+            ? kept
+            : null;
 
-    private static IEnumerable<string> BlockersOf(LostVolume lost, bool isNamed)
+    private static bool HasEveryWrite(StandIn kept, LostVolume lost) =>
+        kept.IsKeptWhole && lost is { Volume.IsUnused: true, Declared.Replaces: null };
+
+    private static string DescribeChange(StandIn standIn, LostVolume lost)
     {
-        var (id, role) = (lost.Volume.Id, lost.Volume.Role);
+        var data =
+            !standIn.IsResumed ? $"Changes since {Phrases.Instant(standIn.Snapshot.Time)} are not recovered."
+            : HasEveryWrite(standIn, lost) ? "That is the copy from before the failback, and it has every write."
+            : "That is the copy from before the failback. "
+                + $"Changes since {Phrases.Instant(standIn.KeptSince!.Value)} are not recovered.";
+        return $"The device of {lost.Volume.Id} changes from {lost.Volume.Device} to {standIn.Url}. {data} "
+            + "The original disk is not touched.";
+    }
+
+    private static string DescribeServed(StandIn served)
+    {
+        var (role, recovery) = (served.Volume.Role, served.Recovery);
+        return $"{served.Volume.Id} is already served by this appliance, from the snapshot of "
+            + $"{Phrases.Instant(served.Snapshot.Time)}. To switch to another time: (1) in the cluster, run 'holdfast "
+            + $"role stop {role} --wait'; (2) here, save the present state with 'holdfast recovery backup {recovery} "
+            + $"--continue-chain'; (3) run 'holdfast recovery discard {recovery}'; (4) repeat this command; (5) in the "
+            + $"cluster, run 'holdfast role start {role}'.";
+    }
+
+    private static void CheckFileSystem(LostVolume lost, StandIn standIn, List<string> blockers, List<string> warnings)
+    {
+        var (id, type) = (lost.Volume.Id, standIn.FileSystem);
+        if (!FileSystems.Types.Contains(type))
+        {
+            blockers.Add($"{id} has a file snapshot, but {type} cannot be created.");
+            return;
+        }
+
+        var target = StandInImage.TargetOf(standIn, lost.Snapshot!, lost.Content!.Files);
+        warnings.AddRange(MountNeeds.Warnings(id, target));
+        if (lost.Content.Files is { } files && FileSystemFit.Of(files, target).Problems is [_, ..] problems)
+            blockers.Add($"The files of {id} do not fit into {type}: {string.Join("; ", problems)}.");
+    }
+
+    private static IEnumerable<string> SnapshotBlockers(LostVolume lost)
+    {
+        var id = lost.Volume.Id;
         const string Others = "To recover only the other volumes, name them in --volumes.";
         if (lost.Snapshot is not { } snapshot)
             yield return $"The vault has no complete snapshot of {id}. {Others}";
         else if (lost.Content is not { MissingBlobs: 0 })
-            yield return $"Snapshot {snapshot.ShortId} lacks data of {id}. Run 'holdfast vault check'. {VolumeSnapshots.SkipHint(snapshot)} {Others}";
+            yield return $"Snapshot {snapshot.ShortId} lacks data of {id}. Run 'holdfast vault check'. "
+                + $"{VolumeSnapshots.SkipHint(snapshot)} {Others}";
+    }
+
+    private static IEnumerable<string> RoleBlockers(LostVolume lost, bool isNamed)
+    {
+        var (id, role) = (lost.Volume.Id, lost.Volume.Role);
 
         // It may be on another server, and would lose everything since its snapshot.
         if (lost.OnlineOn is { } node && !isNamed)
@@ -167,6 +244,8 @@ internal static class StoragePlanner
         var previous = earlier ?? discarded;
         var taken = facts.BusyPorts.Concat(facts.StandIns.Concat(planned).Select(one => one.Lun.Port)).ToHashSet();
         var port = Enumerable.Range(IscsiLun.DefaultPort, taken.Count + 1).First(port => !taken.Contains(port));
+        var recorded = MountNeeds.RecordedIn(lost.Snapshot, lost.Volume.Id);
+        var disk = discarded?.Volume.Disk ?? lost.Volume.Disk;
         var standIn = new StandIn(
             name,
             Path.Join(facts.Appliance.Volumes, name),
@@ -174,7 +253,8 @@ internal static class StoragePlanner
             facts.Cluster.Id,
             lost.Volume with
             {
-                Disk = discarded?.Volume.Disk ?? lost.Volume.Disk,
+                Disk = disk,
+                FileSystem = lost.Volume.FileSystem ?? recorded?.Type,
                 Owners = [], // Their order changes with a failover, and so would the plan's fingerprint.
             },
             discarded?.Original ?? lost.Declared,
@@ -194,9 +274,19 @@ internal static class StoragePlanner
             }
             : standIn with
             {
-                Bytes = earlier?.Bytes ?? (lost.Volume.Disk?.Bytes > snapshot.Bytes ? lost.Volume.Disk.Bytes : guessed),
+                Bytes = earlier?.Bytes ?? (disk?.Bytes > snapshot.Bytes ? disk.Bytes : guessed),
+                SectorBytes =
+                    earlier is not null ? earlier.SectorBytes
+                    : (recorded?.SectorBytes ?? disk?.SectorBytes) > 512 ? 4096
+                    : null,
+                RoleDisks = RoleDisksOf(lost.Volume, facts.Cluster),
             };
     }
+
+    public static Dictionary<string, string>? RoleDisksOf(LayoutVolume volume, ClusterLayout cluster) =>
+        cluster.Volumes.Where(other => other.Role == volume.Role).ToList() is [_, _, ..] disks
+            ? disks.ToDictionary(disk => disk.Id, disk => disk.Path)
+            : null;
 
     private static IEnumerable<string> WarningsOf(LostVolume lost, StandIn standIn, StorageFacts facts)
     {
@@ -214,7 +304,7 @@ internal static class StoragePlanner
                 + $"backup excluded are missing{doubt}.";
         }
 
-        if (!standIn.IsImage && standIn.Bytes != lost.Volume.Disk?.Bytes)
+        if (!standIn.IsImage && standIn.Bytes != standIn.Volume.Disk?.Bytes)
             yield return $"The size of {id} is not known, so it gets {SizeText.Format(standIn.Bytes)}.";
         if (!lost.IsWantedOnline)
             yield return $"Role {lost.Volume.Role} was stopped and stays stopped, but {id} is replaced all the same.";

@@ -68,7 +68,7 @@ internal sealed class StorageScenario : IDisasterScenario
         foreach (var volume in lost)
         {
             var snapshot = selected.GetValueOrDefault(volume.Id) ?? new(null, []);
-            volumes.Add(await SurveyAsync(context, cluster, volume, snapshot, jobs, cancellationToken));
+            volumes.Add(await SurveyAsync(context, cluster, layout, volume, snapshot, jobs, cancellationToken));
         }
 
         var plan = StoragePlanner.Plan(
@@ -82,6 +82,9 @@ internal sealed class StorageScenario : IDisasterScenario
                 [.. IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners().Select(one => one.Port)],
                 new DriveInfo(appliance.Directory).AvailableFreeSpace
             )
+            {
+                MayResume = context.AsOf is null,
+            }
         );
         return plan.Blockers.Count == 0 && await WhyRefusedAsync(cluster, appliance, plan, cancellationToken) is { } why
             ? plan with
@@ -132,6 +135,7 @@ internal sealed class StorageScenario : IDisasterScenario
     private static async Task<LostVolume> SurveyAsync(
         DisasterRecoveryContext context,
         ClusterRoles cluster,
+        ClusterLayout layout,
         LayoutVolume volume,
         SelectedSnapshot selected,
         List<RoleSpec> imageJobs,
@@ -139,7 +143,7 @@ internal sealed class StorageScenario : IDisasterScenario
     )
     {
         var (role, declared) = await cluster.ReadDiskAsync(volume, cancellationToken);
-        return await SurveyAsync(context, volume, selected, declared, imageJobs, cancellationToken) with
+        return await SurveyAsync(context, layout, volume, selected, declared, imageJobs, cancellationToken) with
         {
             IsWantedOnline = role.Desired == DesiredState.Online,
             IsInMaintenance = role.Maintenance is not null,
@@ -152,6 +156,7 @@ internal sealed class StorageScenario : IDisasterScenario
     /// <summary>Gathers what the vault knows about a volume.</summary>
     public static async Task<LostVolume> SurveyAsync(
         DisasterRecoveryContext context,
+        ClusterLayout layout,
         LayoutVolume volume,
         SelectedSnapshot selected,
         DiskDeclaration declared,
@@ -167,6 +172,7 @@ internal sealed class StorageScenario : IDisasterScenario
                 await context.BlobsAsync(cancellationToken),
                 snapshot,
                 volume.Path,
+                StoragePlanner.RoleDisksOf(volume, layout),
                 cancellationToken
             );
         var own = snapshots.Where(one => VolumeSnapshots.Holds(one, volume, volume.Disk?.Uuid)).ToList();

@@ -13,14 +13,9 @@ internal sealed class StorageSteps(RecoveryPlan plan)
 
     private List<string> Roles => [.. _standIns.Select(one => one.Volume.Role).Distinct()];
 
-    /// <summary>Starts the roles that were set to online when the plan was made; null if there are none.</summary>
-    public static ScenarioStep? StartStep(RecoveryPlan plan) =>
-        plan.Parameters[StoragePlanner.StartParameter].Split(',', StringSplitOptions.RemoveEmptyEntries)
-            is [_, ..] roles
-            ? new("start", $"Start {string.Join(", ", roles)}", async (context, stop) =>
-                await (await ClusterRoles.ConnectAsync(context, plan.ClusterId, stop)).StartAsync(roles, stop)
-            )
-            : null;
+    /// <summary>The roles that were set to online when the plan was made.</summary>
+    public static string[] StartedBy(RecoveryPlan plan) =>
+        plan.Parameters[StoragePlanner.StartParameter].Split(',', StringSplitOptions.RemoveEmptyEntries);
 
     public IEnumerable<ScenarioStep> All()
     {
@@ -28,7 +23,7 @@ internal sealed class StorageSteps(RecoveryPlan plan)
         yield return new("stop", $"Stop {string.Join(", ", Roles)}{DescribePause()}", StopAsync);
         foreach (var one in _standIns)
         {
-            var verb = one.IsImage ? "Serve" : "Restore and serve";
+            var verb = one.IsImage || one.IsResumed ? "Serve" : "Restore and serve";
             yield return new($"serve:{one.Volume.Id}", $"{verb} {one.Volume.Id} at {one.Url}", (context, stop) =>
                 ServeAsync(context, one, stop)
             );
@@ -37,8 +32,10 @@ internal sealed class StorageSteps(RecoveryPlan plan)
         yield return new("switch", "Change the disks' declarations", SwitchAsync);
         if (ClosingSteps.ForkIn(plan) is { } fork)
             yield return ClosingSteps.RecordForkWhile(plan.ClusterId, fork, AreStoppedAsync);
-        if (StartStep(plan) is { } start)
-            yield return start;
+        if (StartedBy(plan) is [_, ..] roles)
+            yield return new("start", $"Start {string.Join(", ", roles)}", async (context, stop) =>
+                await (await ClusterRoles.ConnectAsync(context, plan.ClusterId, stop)).StartAsync(roles, stop)
+            );
     }
 
     public async Task<string> CancelAsync(DisasterRecoveryContext context, CancellationToken cancellationToken)
@@ -76,17 +73,22 @@ internal sealed class StorageSteps(RecoveryPlan plan)
     private async Task ServeAsync(DisasterRecoveryContext context, StandIn standIn, CancellationToken cancellationToken)
     {
         StandInFiles.Create(standIn);
-        var snapshot = await FindAsync(context, standIn, cancellationToken);
         var target = new StandInTarget(context, standIn);
-        if (standIn.IsImage)
+        if (standIn.IsResumed)
+            await target.ReturnToOverlayAsync(cancellationToken);
+
+        // An earlier release has served the files from a vault of their own, on which this overlay is based.
+        if (Directory.Exists(standIn.ImageVault) && await target.IsBegunAsync(cancellationToken))
         {
-            var passwordFile = plan.Parameters[StoragePlanner.PasswordParameter];
-            await target.DeclareAsync(context.VaultLocation, passwordFile, snapshot.Id, cancellationToken);
+            await target.DeclareAsync(standIn.ImageVault, standIn.SecretFile, "latest", cancellationToken);
             return;
         }
 
-        await new StandInImage(context, standIn).EnsureAsync(snapshot, cancellationToken);
-        await target.DeclareAsync(standIn.ImageVault, standIn.SecretFile, "latest", cancellationToken);
+        var snapshot = await FindAsync(context, standIn, cancellationToken);
+        if (!standIn.IsImage)
+            await new StandInImage(context, standIn).EnsureAsync(snapshot, cancellationToken);
+        var passwordFile = plan.Parameters[StoragePlanner.PasswordParameter];
+        await target.DeclareAsync(context.VaultLocation, passwordFile, snapshot.Id, cancellationToken);
     }
 
     private static async Task<Snapshot> FindAsync(
@@ -122,11 +124,7 @@ internal sealed class StorageSteps(RecoveryPlan plan)
         {
             List<(LayoutVolume, DiskDeclaration)> disks = [];
             foreach (var one in _standIns)
-            {
-                var secret = await cluster.SealAsync(one, StandInFiles.ReadSecret(one.SecretFile), cancellationToken);
-                disks.Add((one.Volume, new(one.Url, StandIn.ChapUser, secret, one.Replaces)));
-            }
-
+                disks.Add((one.Volume, await new StandInTarget(context, one).OfferAsync(cluster, cancellationToken)));
             await cluster.StopAsync(Roles, cancellationToken);
             await cluster.DeclareAsync(disks, dryRun: false, cancellationToken);
         }

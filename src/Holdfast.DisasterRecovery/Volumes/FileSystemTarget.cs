@@ -1,3 +1,5 @@
+using Holdfast.Vault.Snapshots;
+
 namespace Holdfast.DisasterRecovery.Volumes;
 
 /// <summary>A file system that is yet to be created on a disk.</summary>
@@ -10,6 +12,13 @@ internal sealed record FileSystemTarget(
     string? MountOptions = null
 )
 {
-    public bool HasOption(string prefix) =>
-        (MountOptions ?? "").Split(',').Any(option => option.StartsWith(prefix, StringComparison.Ordinal));
+    /// <summary>Gets the former disk as the snapshot records it.</summary>
+    public RecordedDisk? Recorded { get; init; }
+
+    public string[] Options => (MountOptions ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries);
+
+    public bool HasOption(string prefix) => Options.Any(option => option.StartsWith(prefix, StringComparison.Ordinal));
+
+    public string? ValueOf(string key) =>
+        Options.LastOrDefault(option => option.StartsWith($"{key}=", StringComparison.Ordinal))?[(key.Length + 1)..];
 }

@@ -112,7 +112,8 @@ internal static class VolumePlanner
         ?? facts.Options.FileSystem
         ?? facts.Unfinished?.FileSystem
         ?? Own(facts)?.Content
-        ?? facts.Recorded?.Content;
+        ?? facts.Recorded?.Content
+        ?? MountNeeds.RecordedIn(facts.Snapshot, facts.Volume.Id)?.Type;
 
     private static IEnumerable<string> ClusterBlockers(VolumeFacts facts)
     {
@@ -174,11 +175,14 @@ internal static class VolumePlanner
     }
 
     private static FileSystemFit? FitOf(VolumeFacts facts) =>
-        facts is { Content.Files: { } files, Targets: [var (_, disk), ..] } && FileSystemBlocker(facts) is null
-            ? FileSystemFit.Of(
-                files,
-                new(FileSystemOf(facts)!, disk.Bytes, disk.SectorBytes, facts.Volume.MountOptions)
-            )
+        facts.Content?.Files is { } files && TargetOf(facts) is { } target ? FileSystemFit.Of(files, target) : null;
+
+    private static FileSystemTarget? TargetOf(VolumeFacts facts) =>
+        facts is { Content.IsImage: false, Targets: [var (_, disk), ..] } && FileSystemBlocker(facts) is null
+            ? new(FileSystemOf(facts)!, disk.Bytes, disk.SectorBytes, facts.Volume.MountOptions)
+            {
+                Recorded = MountNeeds.RecordedIn(facts.Snapshot, facts.Volume.Id),
+            }
             : null;
 
     private static string? FileSystemBlocker(VolumeFacts facts) =>
@@ -259,6 +263,8 @@ internal static class VolumePlanner
             yield return $"This takes over an unfinished recovery from snapshot {held.Order.Snapshot[..8]}.";
         if (!(facts.Role.WriteBack?.RestartRole ?? facts.Role.Desired == DesiredState.Online))
             yield return $"Role {facts.Role.Name} is set to offline, and stays so afterwards.";
+        foreach (var warning in TargetOf(facts) is { } created ? MountNeeds.Warnings(facts.Volume.Id, created) : [])
+            yield return warning;
         if (facts is not { Snapshot: { } snapshot, Content: { } content, IsCreatedEmpty: false })
             yield break;
 
@@ -275,7 +281,7 @@ internal static class VolumePlanner
         if (content.IsImage)
             yield break;
 
-        yield return "The file system is created with default settings, except for a block size and number of inodes that fit the files.";
+        yield return "The file system is created with default settings, except for what its files and mount options need.";
         if (snapshot.Facts.Consistency == SnapshotConsistency.Unknown)
             yield return "Files that were read live may be inconsistent with each other, so a database needs a snapshot that was made while it was stopped.";
         if (FitOf(facts) is { IsCertain: false, Problems: [] } fit)

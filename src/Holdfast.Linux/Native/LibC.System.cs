@@ -35,6 +35,9 @@ public static unsafe partial class LibC
     public static partial int link(string from, string to);
 
     [LibraryImport("libc", SetLastError = true, StringMarshalling = Utf8)]
+    public static partial int quotactl(uint command, string device, int id, out uint format);
+
+    [LibraryImport("libc", SetLastError = true, StringMarshalling = Utf8)]
     public static partial int unlink(string path);
 
     [LibraryImport("libc", SetLastError = true, StringMarshalling = Utf8)]

@@ -102,7 +102,8 @@ internal sealed class ServiceParts : IAsyncDisposable
         };
         _alerts = new AlertService(alertStore, sender, AlertSettingsNow, time, loggers.CreateLogger<AlertService>());
         var recoveries = new RecoveryService(agent, vaults, jobs, _follower, format, RecoveryDirectories.Beside(options.StateDirectory));
-        var recoveryWatch = new RecoveryWatch(agent, _alerts, vaults, time, loggers.CreateLogger<RecoveryWatch>());
+        var recoveryWatch = new RecoveryWatch(
+            agent, _alerts, vaults, _follower, time, loggers.CreateLogger<RecoveryWatch>());
         var syncWatch = new SyncWatch(agent, _follower, _alerts, time, loggers.CreateLogger<SyncWatch>());
         var databaseWatch = new DatabaseWatch(agent, _follower, _alerts, time, loggers.CreateLogger<DatabaseWatch>());
         var fleetWatch = new FleetWatch(_fleet, _follower, policies, _alerts, time, loggers.CreateLogger<FleetWatch>());

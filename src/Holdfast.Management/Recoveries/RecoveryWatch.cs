@@ -1,6 +1,7 @@
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Recoveries;
 using Holdfast.Management.Alerts;
+using Holdfast.Management.Hosting;
 using Holdfast.Management.Link;
 using Holdfast.Management.Vaults;
 using Microsoft.Extensions.Logging;
@@ -15,6 +16,7 @@ internal sealed partial class RecoveryWatch(
     AgentLink agent,
     AlertService alerts,
     VaultDesk vaults,
+    ClusterFollower follower,
     TimeProvider time,
     ILogger<RecoveryWatch> logger
 )
@@ -24,8 +26,11 @@ internal sealed partial class RecoveryWatch(
     // A recovery that is started with a command does not announce itself, so the polling cannot stop altogether.
     private static readonly TimeSpan IdleInterval = TimeSpan.FromMinutes(1);
 
+    private static readonly TimeSpan StandInInterval = TimeSpan.FromMinutes(1);
+
     private readonly HungRecoveries _hung = new();
     private HashSet<string> _cataloged = [];
+    private long? _listedForStandIn;
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -33,6 +38,7 @@ internal sealed partial class RecoveryWatch(
         while (true)
         {
             await Task.Delay(Interval, time, cancellationToken);
+            FollowStandIns();
             try
             {
                 if (
@@ -62,6 +68,19 @@ internal sealed partial class RecoveryWatch(
         (await agent.CallAsync(RoleApi.List, cancellationToken))
             .SelectMany(role => role.Resources)
             .Any(resource => RecoveryResources.KindOf(resource.Type) is not null);
+
+    // An appliance is no member of this cluster, so nothing announces the backups that it makes of a stand-in.
+    private void FollowStandIns()
+    {
+        if (
+            follower.Status?.SharedVolumes?.Any(disk => disk.IsOnStandIn) != true
+            || (_listedForStandIn is { } last && time.GetElapsedTime(last) < StandInInterval)
+        )
+            return;
+        _listedForStandIn = time.GetTimestamp();
+        foreach (var vault in vaults.All)
+            vaults.Outdate(vault.Name);
+    }
 
     private void RefreshCatalogs(RecoveryList list)
     {

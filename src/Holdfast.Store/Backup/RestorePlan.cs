@@ -120,9 +120,10 @@ public static class RestorePlan
         if (!now.Key.StartsWith(RegistryKeys.Roles, StringComparison.Ordinal)) return value;
         if (Read(now) is not { } present) return value; // To be put back is what it needs.
         if (present.WriteBack is not null) return now.Value; // Its disk may be half-written.
-        var spec = RegistryJson.Decode(value, RegistryJson.Default.RoleSpec);
+        var saved = RegistryJson.Decode(value, RegistryJson.Default.RoleSpec);
+        var spec = saved with { Successions = present.Successions };
         var kept = spec with { Recoveries = present.Recoveries, Resources = [.. spec.Resources.Select(resource => resource with { RestartRequests = present.Resources.FirstOrDefault(other => other.Name == resource.Name)?.RestartRequests ?? resource.RestartRequests })] };
-        return kept == spec ? value : RegistryJson.Encode(kept, RegistryJson.Default.RoleSpec);
+        return kept == saved ? value : RegistryJson.Encode(kept, RegistryJson.Default.RoleSpec);
     }
 
     // A role that runs is released before its record goes.

@@ -113,6 +113,9 @@ public sealed record SnapshotFacts
     /// <summary>Gets the file system UUID of each role's disk that it has data from.</summary>
     public IReadOnlyList<(string Volume, string Uuid)> FileSystems { get; init; } = [];
 
+    /// <summary>Gets the format of each role's disk that it holds whole.</summary>
+    public IReadOnlyList<RecordedDisk> Disks { get; init; } = [];
+
     /// <summary>Gets what it holds beside them.</summary>
     public SnapshotRest Rest { get; init; }
 
@@ -149,6 +152,7 @@ public sealed record SnapshotFacts
         List<string> former = [];
         List<Fork> forks = [];
         List<RecordedAccount> accounts = [];
+        List<RecordedDisk> disks = [];
         var consistency = SnapshotConsistency.Unknown;
         var (incomplete, machine, safetyCopy) = (false, false, false);
         var rest = SnapshotRest.Unknown;
@@ -189,6 +193,7 @@ public sealed record SnapshotFacts
                 case "volume" when value.Length > 0: volumes.Add(value); break;
                 case "device" when value.Split('=', 2) is [var volume, var device]: devices.Add((volume, device)); break;
                 case "file-system" when value.Split('=', 2) is [var id, var uuid]: fileSystems.Add((id, uuid)); break;
+                case "disk" when RecordedDisk.Parse(value) is { } disk: disks.Add(disk); break;
                 case "shared-volume" when value.Length > 0: shared.Add(value); break;
                 case "missed" when value.Length > 0: missed.Add(value); break;
                 case "changed" when value.Length > 0: changed.Add(value); break;
@@ -209,7 +214,7 @@ public sealed record SnapshotFacts
             Type = type, IsIncomplete = incomplete, DeltaBytes = delta, UsedBytes = used, Node = node, Volumes = volumes, Rest = rest, SharedVolumes = shared, Unknown = unknown,
             DataDirectories = directories, VmDisks = vmDisks, IsMachine = machine, LiveVolumes = live, MissedSources = missed, Coverage = SnapshotCoverage.Parse(coverage),
             Consistency = consistency, Cluster = cluster, IsSafetyCopy = safetyCopy, Devices = devices, RecoveryKey = recoveryKey,
-            FileSystems = fileSystems, ChangedFiles = changed,
+            FileSystems = fileSystems, ChangedFiles = changed, Disks = disks,
             Owner = owner, FormerHistories = former, Source = source, LogWindowStart = window,
             Suspicion = suspicion, AcceptedChange = accepted, Forks = forks, AclAccounts = accounts,
         };
@@ -238,6 +243,7 @@ public sealed record SnapshotFacts
         foreach (var volume in Volumes) yield return Fact("volume", volume);
         foreach (var (volume, device) in Devices) yield return Fact("device", $"{volume}={device}");
         foreach (var (volume, uuid) in FileSystems) yield return Fact("file-system", $"{volume}={uuid}");
+        foreach (var disk in Disks) yield return Fact("disk", disk.Format());
         if (Rest != SnapshotRest.Unknown) yield return Fact("rest", Rest switch { SnapshotRest.None => "none", SnapshotRest.Shared => "shared", _ => "node" });
         foreach (var volume in SharedVolumes) yield return Fact("shared-volume", volume);
         foreach (var source in MissedSources) yield return Fact("missed", source);

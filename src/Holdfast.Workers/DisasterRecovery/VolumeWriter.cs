@@ -8,9 +8,6 @@ using Holdfast.DisasterRecovery.Manifests;
 using Holdfast.DisasterRecovery.Volumes;
 using Holdfast.Protection.Backups;
 using Holdfast.Protection.Images;
-using Holdfast.Protection.Patterns;
-using Holdfast.Protection.Reporting;
-using Holdfast.Protection.Restores;
 using Holdfast.Protection.Volumes;
 using Holdfast.Vault.Repository;
 using Holdfast.Vault.Snapshots;
@@ -50,7 +47,7 @@ internal sealed class VolumeWriter(
         {
             if ((await RequireTargetAsync(order, 0, stop)).ReadError is not null)
                 EraseEdges(order);
-            await FileSystems.CreateAsync(order, request.FormatArguments ?? [], stop);
+            await FileSystems.CreateAsync(order, request.FormatArguments ?? [], request.Features ?? new(), null, stop);
             DiskInspector.DropCache(order.Device);
             return new();
         }
@@ -72,10 +69,13 @@ internal sealed class VolumeWriter(
             );
         // A rebuild names its manifest for a disk that only gets an empty file system (ADR 142).
         if (order.FileSystem is not null && ManifestStore.ClusterOf(snapshot) is not null)
-            return new([]);
+            return new([])
+            {
+                Features = MountNeeds.Of(new(order.FileSystem, order.DeviceBytes, null, request.MountOptions)),
+            };
         var writer = new VolumeWriter(vault, snapshot, request, report, time);
         if (phase == WriteBackPhase.Check)
-            return new(await writer.CheckAsync(stop));
+            return await writer.CheckAsync(stop);
         await (phase == WriteBackPhase.Image ? writer.WriteImageAsync(stop) : writer.WriteFilesAsync(stop));
         return new();
     }
@@ -141,8 +141,7 @@ internal sealed class VolumeWriter(
         await work;
     }
 
-    /// <returns>The options for mkfs; null for an image.</returns>
-    private async Task<IReadOnlyList<string>?> CheckAsync(CancellationToken cancellationToken)
+    private async Task<WriteBackResult> CheckAsync(CancellationToken cancellationToken)
     {
         var blobs = await AvailableBlobs.ListAsync(vault, cancellationToken);
         var content = await SnapshotContent.ReadAsync(
@@ -158,7 +157,7 @@ internal sealed class VolumeWriter(
                 SnapshotReader.DamagedCode
             );
         var disk = await RequireTargetAsync(_order, content.IsImage ? content.Bytes : 0, cancellationToken);
-        var arguments = content.Files is { } files ? await RequireFitAsync(files, disk, cancellationToken) : null;
+        var result = content.Files is { } files ? await RequireFitAsync(files, disk, cancellationToken) : new();
         if (!request.IsVerified)
         {
             var reader = new SnapshotReader(vault);
@@ -166,23 +165,27 @@ internal sealed class VolumeWriter(
             await ReportAsync(reading, () => report(new(WriteBackHelpers.Reading, reader.BytesRead)), time);
         }
 
-        return arguments;
+        return result;
     }
 
-    private async Task<IReadOnlyList<string>> RequireFitAsync(
+    private async Task<WriteBackResult> RequireFitAsync(
         FileDemand files,
         DiskFacts disk,
         CancellationToken cancellationToken
     )
     {
-        var fit = FileSystemFit.Of(files, new(_order.FileSystem!, disk.Bytes, disk.SectorBytes, request.MountOptions));
+        var target = new FileSystemTarget(_order.FileSystem!, disk.Bytes, disk.SectorBytes, request.MountOptions)
+        {
+            Recorded = MountNeeds.RecordedIn(snapshot, $"{request.Role}/{_order.Disk}"),
+        };
+        var (fit, features) = (FileSystemFit.Of(files, target), MountNeeds.Of(target));
         if (fit.Problems.Count > 0)
             throw Refused(
                 $"The files of {_order.Path} do not fit into {_order.FileSystem} on {_order.Device}: {string.Join("; ", fit.Problems)}.",
                 "recover.target-refused"
             );
-        await FileSystems.RehearseAsync(_order, fit.Arguments, cancellationToken);
-        return fit.Arguments;
+        await FileSystems.RehearseAsync(_order, fit.Arguments, features, cancellationToken);
+        return new(fit.Arguments) { Features = features };
     }
 
     private async Task WriteImageAsync(CancellationToken cancellationToken)
@@ -200,33 +203,18 @@ internal sealed class VolumeWriter(
         await restore.VerifyAsync(target, cancellationToken);
     }
 
-    // Restores the directory as an entry of its parent, so that the volume's root gets its owner and mode too.
-    private async Task WriteFilesAsync(CancellationToken cancellationToken)
+    private Task WriteFilesAsync(CancellationToken cancellationToken)
     {
-        FileIssue? first = null;
-        var (restore, root) = (new TreeRestore(vault, time), $"/{Path.GetFileName(_order.Path)}");
-        var otherDisks = SnapshotContent
-            .NestedIn(snapshot, _order.Path, request.RoleDisks)
-            .Select(nested => $"!{OtherVolumes.PatternOfContent(root + nested[_order.Path.Length..])}");
-        var files = new RestoreRequest
+        var files = new VolumeFiles(vault, snapshot, _order.Path, time)
         {
-            Tree = await TreeRestore.FindAsync(vault, snapshot.Tree, PathParts.Parent(_order.Path), cancellationToken),
-            Target = request.Directory,
-            Selection = new() { Includes = new([OtherVolumes.PatternOf(root), .. otherDisks]) },
-            Accounts = _order.OwnershipByName ? new(snapshot.Facts) : null,
-            Verify = true,
-            OnIssue = issue => first ??= issue,
+            RoleDisks = request.RoleDisks,
+            OwnershipByName = _order.OwnershipByName,
         };
-        var restoring = restore.RunAsync(files, cancellationToken);
-        await ReportAsync(restoring, () => TellWritten(restore.Meter.Read()), time);
-        var result = await restoring;
-        if (result.Failures > 0 || !result.MatchedAny)
-            throw Refused(
-                NameText.ForPeople(
-                    $"The restore had {Plural.Of(result.Failures, "error")}. First: {first?.Path ?? _order.Path}: {first?.Message ?? "not found"}"
-                ),
-                "restore.incomplete"
-            );
+        return ReportAsync(
+            files.RestoreAsync(request.Directory, cancellationToken),
+            () => TellWritten(files.Progress),
+            time
+        );
     }
 
     private void TellWritten(BackupProgress progress) => report(new(WriteBackHelpers.Writing, progress.BytesDone));

@@ -25,6 +25,7 @@ internal static class RunSnapshots
             Cluster = assignment.Cluster, Node = assignment.Node, Volumes = [.. facts.Volumes, .. held.Volumes], Rest = held.Beside, SharedVolumes = [.. assignment.Attached.Select(volume => volume.Id)],
             Devices = [.. assignment.Attached.Where(volume => held.Volumes.Contains(volume.Id)).Select(volume => (volume.Id, volume.Device))],
             FileSystems = [.. SnapshotData.FileSystemsOf(assignment, held.Volumes)],
+            Disks = MountedDisks.Describe(assignment.Attached.Where(volume => held.Volumes.Contains(volume.Id))),
         }),
     };
 

@@ -27,10 +27,15 @@ internal sealed class IscsiRecovery(
                 [.. disks.Disks, .. images],
                 new(session.State.Record!.Id, session.State.DataPath, session.Problems) { WriteThrough = writeThrough }
             );
+            disks.IsInUse = () => target.IsInUse;
             await using (var server = new IscsiServer(target, options, session.Context.Time, session.Context.Warn))
             {
                 var url = $"iscsi://{server.Portals[0]}/{options.TargetName}";
                 var status = session.Serve(one => Describe(disks.Describe(one), url, paths), disks.HandleAsync);
+
+                // From now on the state outlives a failure, and a discard must free the space.
+                if (disks.StandIn is { } standIn)
+                    File.Delete(standIn.BuiltDisk);
                 ready(status);
                 await disks.WaitAsync(session.Stopping);
             }

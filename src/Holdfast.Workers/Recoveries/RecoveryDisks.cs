@@ -2,6 +2,7 @@ using Holdfast.Blocks.Disks;
 using Holdfast.Blocks.Overlays;
 using Holdfast.Contracts.Formatting;
 using Holdfast.Contracts.Recoveries;
+using Holdfast.DisasterRecovery.Storage;
 using Holdfast.Protection.Machines;
 using Holdfast.Protection.Reporting;
 using Holdfast.Vault.Snapshots;
@@ -14,9 +15,21 @@ internal sealed class RecoveryDisks : IAsyncDisposable
     private readonly List<OverlayDisk> _disks = [];
     private readonly RecoverySession _session;
 
-    private RecoveryDisks(RecoverySession session) => _session = session;
+    private RecoveryDisks(RecoverySession session) =>
+        (_session, StandIn) = (session, StandInFiles.FindServedBy(session.Name, session.State.Path));
 
     public IReadOnlyList<OverlayDisk> Disks => _disks;
+
+    /// <summary>Gets the volume that disk 0 stands in for on an appliance; null for any other recovery.</summary>
+    public StandIn? StandIn { get; }
+
+    /// <summary>Gets or sets what tells whether a client uses the disks now.</summary>
+    public Func<bool> IsInUse { get; set; } = () => false;
+
+    private bool IsBuilt => StandIn is { IsImage: false, HasTemporaryVault: false };
+
+    public static RecoveryDiskBackup? Describe(OverlaySnapshot? backup) =>
+        backup is null ? null : new(backup.Id, backup.Time);
 
     /// <summary>Creates or reopens the disks. Dispose them before the session.</summary>
     public static async Task<RecoveryDisks> OpenAsync(
@@ -31,6 +44,12 @@ internal sealed class RecoveryDisks : IAsyncDisposable
             foreach (var (number, snapshot) in session.Snapshots.Index())
             {
                 var files = new OverlayFiles(session.State.DataPath, number);
+                if (disks is { IsBuilt: true, StandIn: { } standIn })
+                {
+                    files.LinkBase(standIn.BuiltDisk);
+                    image = new(SectorSize: standIn.SectorBytes);
+                }
+
                 if (snapshot.Facts.IsMachine)
                     session.Context.Info($"Preparing a bootable disk from machine backup {snapshot.ShortId}.");
                 if (snapshot.Facts.IsMachine && session.IsNew)
@@ -72,6 +91,9 @@ internal sealed class RecoveryDisks : IAsyncDisposable
                 .. _disks.Select(
                     (disk, number) =>
                         new RecoveryDiskStatus(number, disk.StoragePath, disk.HasOverlay, status.Snapshots[number])
+                        {
+                            LastBackup = Describe(disk.LastBackup),
+                        }
                 ),
             ],
             ChangedBytes = _disks.Sum(disk => disk.ChangedBytes),
@@ -125,15 +147,34 @@ internal sealed class RecoveryDisks : IAsyncDisposable
     {
         var number = command.Disk;
         var disk = Find(number);
-        var chain = new OverlayChain(_session.State.Record!.Id, _session.Name, number, command.ContinueChain);
-        var backup = new OverlayBackup(_session.Source.Vault, _session.Context.Time);
+        if (StandIn is { HasTemporaryVault: true })
+            throw new HoldfastException(
+                ErrorKind.Conflict,
+                "recovery.not-supported",
+                $"An earlier release serves {StandIn.Volume.Id} from a temporary vault, which cannot keep a backup.",
+                "Run the volume's own backup in its cluster, with 'holdfast policy run' or 'holdfast job run'."
+            );
+
+        // A stand-in that no node uses may have been left, and must not become the volume's newest data unasked.
+        var continues = command.ContinueChain || (StandIn is not null && IsInUse());
+        var chain = new OverlayChain(_session.State.Record!.Id, _session.Name, number, continues)
+        {
+            Built = IsBuilt ? new(StandIn!.Volume.Id, StandIn.ClusterId, StandIn.Uuid) : null,
+        };
+        var vault = _session.Source.Vault;
+        var backup = new OverlayBackup(vault, _session.Context.Time);
         var (snapshot, result) = await backup.RunAsync(disk, _session.Snapshots[number], chain, cancellationToken);
+        var meaning =
+            StandIn is null ? "It is now the vault's latest snapshot."
+            : continues ? $"It is now the newest backup of {StandIn.Volume.Id}."
+            : $"No node uses the disk, so recoveries of {StandIn.Volume.Id} do not choose this snapshot. If it has the "
+                + "volume's current data, repeat the command with --continue-chain.";
         return new()
         {
             Snapshot = snapshot.Id,
             Message =
-                $"Saved disk {number} as snapshot {snapshot.ShortId} of host {snapshot.Hostname}; "
-                + $"read {SizeText.Format(result.ReadBytes)}. It is now the vault's latest snapshot.",
+                $"Saved disk {number} as snapshot {snapshot.ShortId} of host {snapshot.Hostname} in "
+                + $"{vault.Backend.Location}; read {SizeText.Format(result.ReadBytes)}. {meaning}",
         };
     }
 

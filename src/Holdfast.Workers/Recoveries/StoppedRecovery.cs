@@ -1,6 +1,7 @@
 using Holdfast.Blocks.Hydration;
 using Holdfast.Blocks.Overlays;
 using Holdfast.Blocks.State;
+using Holdfast.Contracts.Recoveries;
 using Holdfast.Protection.Restores;
 
 namespace Holdfast.Workers.Recoveries;
@@ -51,6 +52,13 @@ internal sealed class StoppedRecovery : IDisposable
             _ => _restore is { IsHydrated: true } ? 0 : null,
         };
 
+    /// <summary>Says which of its changes are in no backup, with a space before each sentence.</summary>
+    public string DescribeUnsaved() =>
+        string.Concat(
+            from one in _restore is null && MeasureChanges() != 0 ? OverlayFiles.ListBackupsIn(_state.DataPath) : []
+            select $" {RecoveryDiskBackup.DescribeUnsaved(one.Disk, RecoveryDisks.Describe(one.Backup))}"
+        );
+
     /// <returns>What was deleted.</returns>
     public string Delete()
     {
@@ -60,9 +68,10 @@ internal sealed class StoppedRecovery : IDisposable
             {
                 var changes = MeasureChanges() == 0 ? "" : " and changes";
                 var mirror = HasMirror ? " Its mirror was not finished, so do not use the mirror's target." : "";
+                var unsaved = DescribeUnsaved();
                 _state.Delete();
                 RemoveIfEmpty();
-                return $"Deleted the recovery's state{changes} in {Path}.{mirror}";
+                return $"Deleted the recovery's state{changes} in {Path}.{unsaved}{mirror}";
             }
 
             var isHydrated = _restore.IsHydrated;

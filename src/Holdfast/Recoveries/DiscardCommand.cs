@@ -141,7 +141,7 @@ internal sealed class DiscardCommand
                 changedBytes,
                 recovery.Kind == RecoveryKind.InstantRestore,
                 recovery.Vault is not null && !run.Get(_keepPin)
-            ),
+            ) + recovery.DescribeUnsaved(),
         ];
     }
 
@@ -158,7 +158,7 @@ internal sealed class DiscardCommand
                 stopped.MeasureChanges(),
                 stopped.Record.Kind == "instant-restore",
                 removesPin
-            ),
+            ) + stopped.DescribeUnsaved(),
         ];
     }
 
@@ -178,7 +178,7 @@ internal sealed class DiscardCommand
         var (record, changedBytes) = (stopped.Record, stopped.MeasureChanges());
         WarnOfMirror(run, stopped.Record.Name, stopped.HasMirror);
         if (changedBytes != 0)
-            Confirm(run, stopped.Path, changedBytes);
+            Confirm(run, stopped.Path, changedBytes, stopped.DescribeUnsaved());
         if (record.Vault is not { } location || stopped.IsUnpinned)
             return new(Delete());
         var pin = new PinRemoval(record.Id, location, run.Surroundings.Time);
@@ -226,7 +226,7 @@ internal sealed class DiscardCommand
         WarnOfMirror(run, recovery.Name, recovery.HasMirror());
         if (recovery.MayHaveChanges && changedBytes != 0)
         {
-            Confirm(run, recovery.Name, changedBytes);
+            Confirm(run, recovery.Name, changedBytes, recovery.DescribeUnsaved());
             return true;
         }
 
@@ -247,12 +247,12 @@ internal sealed class DiscardCommand
             run.Report.Warn(RecoveryInfo.UnfinishedMirror(name));
     }
 
-    private void Confirm(Invocation run, string name, long? changedBytes)
+    private void Confirm(Invocation run, string name, long? changedBytes, string unsaved)
     {
         var changes = changedBytes is null ? "any changes it has" : $"{SizeText.Format(changedBytes)} of changes";
         if (!CanConfirm(run))
-            throw RecoveryInfo.Unconfirmed(name, changes, "To confirm, use --yes.");
-        Confirmation.Ask(run, _yes, $"Discard {name} and permanently delete {changes}?");
+            throw RecoveryInfo.Unconfirmed(name, changes, unsaved, "To confirm, use --yes.");
+        Confirmation.Ask(run, _yes, $"{unsaved} Discard {name} and permanently delete {changes}?".TrimStart());
     }
 
     private bool CanConfirm(Invocation run) => Confirmation.IsPossible(run, _yes);

@@ -61,6 +61,14 @@ public sealed class TokenUseTests
     }
 
     [Fact]
+    public void The_token_of_a_join_long_ago_gets_no_new_certificate()
+    {
+        var used = Use(Fresh, C, OurKey) with { Expires = Now.AddDays(-2) };
+
+        Assert.Equal("token.used", CodeOf(() => Use(used, C, OurKey, Record(C))));
+    }
+
+    [Fact]
     public void A_token_of_a_replaced_authority_is_refused()
     {
         Assert.Equal("token.authority-replaced", CodeOf(() => Join(Fresh)));

@@ -147,6 +147,71 @@ public sealed class MirrorTests
         Assert.Equal(1 << 16, disk.ChangedBytes);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_overlay_of_a_moved_disk_is_current_until_the_first_write(bool writes)
+    {
+        await using var world = await CreateAsync();
+        var data = Directory.CreateDirectory(world.Space["state/recovery-data"]).FullName;
+        var moved = new MovedDisk(world.Space["state"], 0);
+        await using (var disk = await OpenAsync())
+        {
+            await world.WriteAsync(disk, 5 * MiB, 4096, 4);
+            await disk.StartMirrorAsync(world.Space["target"], overwrite: false, default);
+            await ReadyAsync(disk);
+            await disk.FinishMirrorAsync(default);
+        }
+
+        await using (var disk = await OpenAsync())
+        {
+            if (writes)
+                await disk.WriteAsync(0, new byte[512], default);
+        }
+
+        Assert.Equal(!writes, moved.IsOverlayCurrent);
+        moved.ReturnToOverlay();
+        await using var returned = await OpenAsync();
+        Assert.True(returned.HasOverlay);
+        await world.AssertContentAsync(returned);
+
+        Task<OverlayDisk> OpenAsync() =>
+            OverlayDisk.OpenAsync(
+                world.Vault,
+                world.Snapshot,
+                new(data, 0),
+                world.Problems,
+                TimeProvider.System,
+                default
+            );
+    }
+
+    [RootFact, Slow]
+    public async Task A_target_that_stalls_ends_the_mirror_and_the_disk_continues()
+    {
+        await using var world = await CreateAsync();
+        var (space, folder) = (world.Space, Directory.CreateDirectory(world.Space["frozen"]).FullName);
+        (await space.RunAsync("mkfs.ext4", "-q", space["frozen.img"], "64M")).Succeeded();
+        (await space.RunAsync("mount", "-o", "loop", space["frozen.img"], folder)).Succeeded();
+        await using var disk = await world.OpenAsync();
+        await disk.StartMirrorAsync(Path.Join(folder, "target"), overwrite: false, default);
+        await ReadyAsync(disk);
+        (await space.RunAsync("fsfreeze", "--freeze", folder)).Succeeded();
+        try
+        {
+            await world.WriteAsync(disk, 5 * MiB, 4096, 4).WaitAsync(TimeSpan.FromMinutes(1), TimeProvider.System);
+            await Wait.UntilAsync(() => disk.Mirror is null, "the end of the mirror");
+
+            Assert.Contains("did not respond", Assert.Single(world.Problems.Current).Message, StringComparison.Ordinal);
+            await world.WriteAsync(disk, 6 * MiB, 4096, 5);
+            await world.AssertContentAsync(disk);
+        }
+        finally
+        {
+            (await space.RunAsync("fsfreeze", "--unfreeze", folder)).Succeeded();
+        }
+    }
+
     [RootFact]
     public async Task A_device_is_refused_while_claimed_or_formatted_and_is_held_while_in_use()
     {

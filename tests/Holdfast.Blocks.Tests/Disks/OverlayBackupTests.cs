@@ -27,7 +27,37 @@ public sealed class OverlayBackupTests
         Assert.Empty(snapshot.Tags);
         Assert.Empty(snapshot.Paths.Intersect(world.Snapshot.Paths));
         Assert.Empty(snapshot.Facts.Volumes.Intersect(world.Snapshot.Facts.Volumes));
-        Assert.Equal(2, Directory.GetFiles(world.Overlays).Length);
+        Assert.Empty(Directory.GetFiles(world.Overlays, "*.backup.qcow2"));
+        Assert.Equal((0, new(snapshot.Id, snapshot.Time)), Assert.Single(OverlayFiles.ListBackupsIn(world.Overlays)));
+    }
+
+    [Fact]
+    public async Task A_disk_that_was_built_from_files_is_saved_as_an_image_of_its_volume()
+    {
+        await using var world = await CreateAsync();
+        var (files, time) = (new OverlayFiles(world.Overlays, 0), TimeProvider.System);
+        var original = world.Snapshot with { Facts = new() { Volumes = ["db/data", "db/log"] } };
+        files.LinkBase(world.Space["image"]);
+        await using var disk = await OverlayDisk.OpenAsync(
+            world.Vault,
+            original,
+            files,
+            world.Problems,
+            time,
+            default,
+            new(SectorSize: 4096)
+        );
+        await world.WriteAsync(disk, 6 * MiB, 10, 2);
+
+        var chain = new OverlayChain("ab", "test", 0, ContinuesOriginal: true) { Built = new("db/data", "c1", "u") };
+        var (snapshot, _) = await new OverlayBackup(world.Vault, time).RunAsync(disk, original, chain, default);
+
+        world.AssertContent(await ReadAsync(world, snapshot));
+        Assert.Equal(
+            ("db/data", "c1", 4096),
+            (Assert.Single(snapshot.Facts.Volumes), snapshot.Facts.Cluster, disk.SectorSize)
+        );
+        Assert.NotEqual(original.Hostname, snapshot.Hostname);
     }
 
     [Fact]

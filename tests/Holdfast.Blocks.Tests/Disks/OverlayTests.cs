@@ -75,7 +75,7 @@ public sealed class OverlayTests
     }
 
     [RootFact]
-    public async Task A_full_overlay_disk_gives_ENOSPC_and_a_problem_until_space_is_freed()
+    public async Task A_full_overlay_disk_is_announced_and_a_guest_waits_until_space_is_freed()
     {
         await using var world = await CreateAsync();
         (
@@ -100,13 +100,16 @@ public sealed class OverlayTests
             default
         );
         await using var machine = await NbdClient.ConnectAsync(disk.NbdSocket, "", default);
+        await Wait.UntilAsync(() => world.Problems.Current is [{ Code: "overlay.space-low" }], "the warning");
 
-        var error = await Assert.ThrowsAsync<BlockDeviceException>(() => world.WriteAsync(machine, MiB, 2 * MiB, 3));
+        var error = await Assert.ThrowsAsync<BlockDeviceException>(() => world.WriteAsync(disk, MiB, 2 * MiB, 3));
         Assert.Equal(Errno.NoSpace, error.Errno);
-        Assert.Equal("overlay.full", Assert.Single(world.Problems.Current).Code);
+        Assert.Contains(world.Problems.Current, problem => problem.Code == "overlay.full");
+        var writing = world.WriteAsync(machine, MiB, 2 * MiB, 3);
+        await Assert.ThrowsAsync<TimeoutException>(() => writing.WaitAsync(TimeSpan.FromSeconds(1), time));
 
         File.Delete(Path.Join(small, "filler"));
-        await world.WriteAsync(machine, MiB, 2 * MiB, 3);
+        await writing;
         await machine.FlushAsync(default);
         await world.AssertContentAsync(machine);
         await Wait.UntilAsync(() => world.Problems.Current.Count == 0, "the problem to be resolved");

@@ -49,11 +49,29 @@ public sealed class ProtocolTests
         await using var target = new TestTarget();
         using var initiator = target.LogIn("a");
 
-        target.Disk.Errno = Errno.NoSpace;
-        Assert.Equal(Sense.SpaceAllocationFailed, initiator.Exchange(initiator.Write(0, 1)).Sense);
         target.Disk.Errno = Errno.InputOutput;
         Assert.Equal(Sense.WriteError, initiator.Exchange(initiator.Write(0, 1)).Sense);
         Assert.Equal(Sense.UnrecoveredReadError, initiator.Run(Cdb10(0x28, 0, 1)).Sense);
+    }
+
+    [Fact]
+    public async Task An_initiator_that_ran_out_of_space_writes_nothing_until_it_has_logged_out()
+    {
+        await using var target = new TestTarget();
+        using var first = target.LogIn("a");
+        target.Disk.Errno = Errno.NoSpace;
+        Assert.Equal(Sense.SpaceAllocationFailed, first.Exchange(first.Write(0, 1)).Sense);
+        target.Disk.Errno = null;
+
+        using var reconnected = target.LogIn("a");
+        Assert.Equal(Sense.SpaceAllocationFailed, reconnected.Exchange(reconnected.Write(0, 2)).Sense);
+        Assert.Equal(Block(0), reconnected.Run(Cdb10(0x28, 0, 1)).Succeeded());
+        Assert.Equal(SessionTable.ReadOnlyCode, Assert.Single(target.Problems.Current).Code);
+        reconnected.Exchange(reconnected.Immediate(Opcode.LogoutRequest, 0x80, []));
+
+        using var next = target.LogIn("a");
+        next.Exchange(next.Write(0, 3)).Succeeded();
+        Assert.Empty(target.Problems.Current);
     }
 
     [Theory]

@@ -99,7 +99,7 @@ public sealed class ServeCommandTests
 
         Assert.Equal(Sense.SpaceAllocationFailed, initiator.Exchange(initiator.Write(100, 1)).Sense);
 
-        initiator.Exchange(initiator.Write(0, 1)).Succeeded();
+        Assert.Equal(Sense.SpaceAllocationFailed, initiator.Exchange(initiator.Write(0, 1)).Sense);
         Assert.Contains("image.disk-full", (await workspace.HoldfastAsync("recovery", "list", "--json")).Succeeded());
     }
 

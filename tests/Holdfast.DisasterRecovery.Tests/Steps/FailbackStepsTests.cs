@@ -25,7 +25,7 @@ public sealed class FailbackStepsTests(StepVault vault) : IClassFixture<StepVaul
         });
 
     [Fact]
-    public async Task A_mirror_that_fails_during_the_switch_keeps_the_original_guarded_and_is_repeated()
+    public async Task A_mirror_that_fails_during_the_switch_leaves_the_role_running_on_the_appliance_and_is_repeated()
     {
         using var harness = new StepHarness(vault);
         var plan = await ArrangeAsync(harness);
@@ -34,11 +34,63 @@ public sealed class FailbackStepsTests(StepVault vault) : IClassFixture<StepVaul
 
         await harness.AssertFailsAsync(plan, "mirror.failed");
         Assert.Equal(served, harness.Cluster.Declared);
+        harness.Cluster.AssertRunsOn(served.Device);
         harness.Cluster.Recoveries.FailsToFinishMirror = false;
-        harness.Cluster.Roles.Start("db");
         await harness.RunAsync(plan);
 
         harness.Cluster.AssertRunsOn(FakeCluster.Device);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_role_that_does_not_start_on_the_repaired_disk_returns_with_every_write(bool writes)
+    {
+        using var harness = new StepHarness(vault);
+        var (plan, cluster, standIn) = (await ArrangeAsync(harness), harness.Cluster, harness.Plans.StandIn);
+        var served = cluster.Declared;
+        cluster.Roles.BadDevice = (FakeCluster.Device, writes);
+
+        await harness.AssertFailsAsync(plan, "role.failed");
+
+        cluster.AssertRunsOn(standIn.Url);
+        Assert.Equal((served, writes), (cluster.Declared, StandInTarget.HasMoved(standIn)));
+        Assert.Equal(standIn.BackupJob, Assert.Single(cluster.ActiveJobs));
+
+        cluster.Roles.BadDevice = null;
+        await harness.RunAsync(plan);
+        cluster.AssertRunsOn(FakeCluster.Device);
+    }
+
+    [Fact]
+    public async Task A_cancel_after_any_crash_leaves_the_role_running_with_every_write()
+    {
+        for (var point = 1; ; point++)
+        {
+            using var harness = new StepHarness(vault);
+            var remaining = point;
+            if (await harness.RunUntilAsync(await ArrangeAsync(harness), _ => --remaining == 0) is null)
+                return;
+
+            await harness.CancelAsync();
+
+            harness.Cluster.AssertRunsOn(harness.Cluster.Declared.Device);
+        }
+    }
+
+    [Fact]
+    public async Task The_appliance_keeps_its_copy_until_the_role_has_run()
+    {
+        List<string> warnings = [];
+        using var harness = new StepHarness(vault) { OnWarning = warnings.Add };
+        var plan = await ArrangeAsync(harness);
+        var parameters = new Dictionary<string, string>(plan.Parameters) { [StoragePlanner.StartParameter] = "" };
+
+        await harness.RunAsync(plan with { Parameters = parameters });
+
+        Assert.True(StandInFiles.HasRecovery(harness.Plans.StandIn.StateDirectory));
+        Assert.Contains("the appliance keeps its copy", warnings[0], StringComparison.Ordinal);
+        Assert.Equal(FakeCluster.BackupJob, Assert.Single(harness.Cluster.ActiveJobs));
     }
 
     [Fact]
@@ -92,9 +144,10 @@ public sealed class FailbackStepsTests(StepVault vault) : IClassFixture<StepVaul
         });
 
     [Theory]
-    [InlineData("copy:db/data", false)]
-    [InlineData("^DELETE .*/export$", true)]
-    public async Task A_cancel_leaves_the_role_on_a_disk_that_it_can_reach(string point, bool isSwitched)
+    [InlineData("copy:db/data")]
+    [InlineData("^DELETE .*/export$")]
+    [InlineData("^switch$")]
+    public async Task A_cancel_returns_the_role_from_a_replicated_disk_that_it_has_not_used(string point)
     {
         using var harness = new StepHarness(vault);
         var plan = await ArrangeReplicatedAsync(harness);
@@ -102,7 +155,7 @@ public sealed class FailbackStepsTests(StepVault vault) : IClassFixture<StepVaul
 
         await harness.CancelAsync();
 
-        Assert.Equal(isSwitched ? Replicated : harness.Plans.StandIn.Url, harness.Cluster.Declared.Device);
+        harness.Cluster.AssertRunsOn(harness.Plans.StandIn.Url);
         Assert.DoesNotContain("export", harness.Cluster.Roles.UsersOf("data"));
     }
 

@@ -47,7 +47,13 @@ internal sealed class FakeCluster
         Nodes.MapRoutes(Client);
         Recoveries.MapRoutes(Client);
         Client.Query(AgentApi.Get, _ => new AgentInfo("", appliance.Node, Appliance.ClusterName, "", ""));
-        Client.Query(DisasterRecoveryApi.GetLayout, _ => StepVault.Layout with { Forks = Forks });
+        Client.Query(DisasterRecoveryApi.GetLayout, _ =>
+            StepVault.Layout with
+            {
+                Forks = Forks,
+                Volumes = [new("db", "data", Declared.Device, "/srv/db") { IsUnused = Roles.IsDeviceUnused }],
+            }
+        );
         Client.Command(DisasterRecoveryApi.RecordFork, (_, fork) => RecordFork(fork));
         Client.Query(JobApi.Run, RunJob);
         Client.Query(JobApi.List, _ => Jobs.Select(DescribeJob).ToList());

@@ -14,6 +14,10 @@ internal sealed class FakeDisks
 
     public void Erase(string device) => _content.Remove(device);
 
+    public List<string> Copy(string device) => [.. _content[device]];
+
+    public void Replace(string device, List<string> content) => _content[device] = content;
+
     /// <summary>Makes both devices names of the source's data, as a finished mirror does.</summary>
     public void Link(string source, string target) => _content[target] = _content[source];
 

@@ -13,6 +13,7 @@ internal sealed class FakeInstantRecoveries(FakeRoles roles, FakeDisks disks)
     private const int MirrorTicks = 5;
 
     private int _copied;
+    private (string Role, List<string> Overlay)? _move;
 
     public string? MirrorTarget { get; set; }
 
@@ -29,6 +30,7 @@ internal sealed class FakeInstantRecoveries(FakeRoles roles, FakeDisks disks)
     public void Tick()
     {
         _copied = Math.Min(_copied + 1, MirrorTicks);
+        FollowMove();
         foreach (var role in roles.All.Where(one => roles.IsRunning(one.Name.Value)))
         {
             if (role.Resources[0].Text("state") is not { } state || StandInFiles.HasRecovery(state))
@@ -45,6 +47,22 @@ internal sealed class FakeInstantRecoveries(FakeRoles roles, FakeDisks disks)
 
     private static void CreateRecord(string directory, string name) =>
         File.WriteAllText(Path.Join(Directory.CreateDirectory(directory).FullName, name), "{}");
+
+    // A write through the LUN outdates the overlay. Without the record of the move, the LUN serves the overlay again.
+    private void FollowMove()
+    {
+        if (_move is not var (role, overlay))
+            return;
+        if (!OverlayFiles.HasMoved(StateOf(role), disk: 0))
+        {
+            disks.Replace(UrlOf(role), overlay);
+            _move = null;
+        }
+        else if (roles.IsRunning("db") && roles.Find("db").Resources[0].Text("device") == UrlOf(role))
+        {
+            new MovedDisk(StateOf(role), disk: 0).OutdateOverlay();
+        }
+    }
 
     private string StateOf(string role) => roles.Find(role).Resources[0].RequiredText("state");
 
@@ -95,11 +113,14 @@ internal sealed class FakeInstantRecoveries(FakeRoles roles, FakeDisks disks)
             throw new HoldfastException(ErrorKind.Unavailable, "mirror.failed", "The target failed.");
         disks.Link(UrlOf(role), target!);
         CreateRecord(Path.Join(StateOf(role), "recovery-data"), "disk-0.moved.json");
+        CreateRecord(Path.Join(StateOf(role), "recovery-data"), "disk-0.unchanged");
+        _move = (role, disks.Copy(UrlOf(role)));
     }
 
     private void Discard(string role)
     {
         disks.Erase(UrlOf(role));
+        _move = null;
         Directory.Delete(StateOf(role), recursive: true);
         roles.Delete(role);
     }

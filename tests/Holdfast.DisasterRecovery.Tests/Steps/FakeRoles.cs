@@ -15,6 +15,13 @@ internal sealed class FakeRoles(FakeDisks disks)
 
     private readonly Dictionary<string, RoleSpec> _specs = [];
     private readonly HashSet<string> _owned = [];
+    private readonly HashSet<string> _failed = [];
+
+    /// <summary>Gets or sets a device on which a role fails to start, and whether it writes before that.</summary>
+    public (string Device, bool Writes)? BadDevice { get; set; }
+
+    /// <summary>Gets whether no role has mounted the device that was declared last.</summary>
+    public bool IsDeviceUnused { get; private set; }
 
     public IEnumerable<RoleSpec> All => _specs.Values;
 
@@ -39,10 +46,13 @@ internal sealed class FakeRoles(FakeDisks disks)
 
     public void Place(string name) => _owned.Add(name);
 
-    public void Start(string name) =>
+    public void Start(string name)
+    {
+        _failed.Remove(name);
         Update(name, role =>
             role.WriteBack is null ? role with { Desired = DesiredState.Online } : throw WriteBackRules.Held(role)
         );
+    }
 
     public void Stop(string name) => Update(name, role => role with { Desired = DesiredState.Offline });
 
@@ -70,6 +80,7 @@ internal sealed class FakeRoles(FakeDisks disks)
             if (dryRun)
                 continue;
             Assert.False(IsRunning(name) && DeviceOf(role) != DeviceOf(present), $"{name} still uses its disk.");
+            IsDeviceUnused |= DeviceOf(role) != DeviceOf(present);
             _specs[name] = role with { Desired = present.Desired, WriteBack = present.WriteBack };
         }
 
@@ -114,8 +125,16 @@ internal sealed class FakeRoles(FakeDisks disks)
 
             if (role.Desired == DesiredState.Offline || (IsClusterStopped && device is not null))
                 _owned.Remove(name);
+            else if (BadDevice is var (bad, writes) && bad == device)
+            {
+                if (!_failed.Add(name) || !writes)
+                    continue;
+                IsDeviceUnused = false;
+                disks.Write(bad);
+            }
             else if (_owned.Add(name) && device is not null && role.WriteBack is null)
             {
+                IsDeviceUnused = false;
                 DiskActions.Add("mount");
                 if (role.Resources.Length == 1)
                     disks.AssertCurrent(device);
@@ -152,6 +171,8 @@ internal sealed class FakeRoles(FakeDisks disks)
         {
             WriteBack = role.WriteBack,
         };
-        return IsRunning(name) ? free with { Owner = "a", Phase = PlacementPhase.Assigned, State = "online" } : free;
+        return IsRunning(name) ? free with { Owner = "a", Phase = PlacementPhase.Assigned, State = "online" }
+            : _failed.Contains(name) ? free with { Phase = PlacementPhase.Failed }
+            : free;
     }
 }

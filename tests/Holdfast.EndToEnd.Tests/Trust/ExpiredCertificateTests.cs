@@ -59,6 +59,7 @@ public sealed class ExpiredCertificateTests : IAsyncLifetime
             (await Cluster.TryCommandAsync(A, "doctor", "--json")).Output,
             StringComparison.Ordinal
         );
+        await SaysAsync(A, "Node c is running, but its certificate expired");
         foreach (var host in new[] { A, C })
             Assert.Contains(
                 advice,

@@ -5,6 +5,7 @@ using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Roles;
 using Holdfast.Cluster.Volumes;
+using Holdfast.Configuration;
 using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Nodes;
 
@@ -32,12 +33,21 @@ internal static class SharedVolumes
                IsInMaintenance(view, role, now))
            {
                Uuid = CurrentData.UuidOf(view, role.Name, disk.Resource),
+               IsOnStandIn = disk.Spec.Text(IscsiDisk.ReplacesKey) is not null,
            },
     ];
 
     /// <summary>Those that are attached to a node.</summary>
     public static ImmutableArray<AttachedVolume> AttachedTo(ClusterView view, NodeName node) =>
-        [.. from role in view.Roles.Values.Select(role => role.Value) from disk in DisksOf(role) where OwnerOf(view, role, disk) == node select new AttachedVolume(disk.Id, disk.Target, disk.Device)];
+    [
+        .. from role in view.Roles.Values.Select(role => role.Value)
+           from disk in DisksOf(role)
+           where OwnerOf(view, role, disk) == node
+           select new AttachedVolume(disk.Id, disk.Target, disk.Device)
+           {
+               DiskFolder = role.Volume is null ? null : RoleDisks.FolderOf(disk.Spec),
+           },
+    ];
 
     /// <summary>All of them, also those that are being attached or detached.</summary>
     public static ImmutableArray<AttachedVolume> All(ClusterView view) =>
@@ -82,7 +92,10 @@ internal static class SharedVolumes
         let device = RoleDisks.DeviceOf(resource)
         let target = role.Volume is null ? RoleDisks.FolderOf(resource) : VolumeSettings.Find(role)!.Path
         where device is not null && target is not null
-        select new Disk(resource.Name, $"{role.Name}/{resource.Name}", device, target);
+        select new Disk(resource, $"{role.Name}/{resource.Name}", device, target);
 
-    private sealed record Disk(ResourceName Resource, string Id, string Device, string Target);
+    private sealed record Disk(ResourceSpec Spec, string Id, string Device, string Target)
+    {
+        public ResourceName Resource => Spec.Name;
+    }
 }

@@ -15,7 +15,7 @@ namespace Holdfast.Agent.Resources.DataIdentity;
 /// Compares the data on this node with the cluster's records, and maintains them (ADR 141). A start with the right data
 /// never waits for the store.
 /// </summary>
-internal sealed class DataGuard(NodeName node, IClusterStore store, ClusterFeed feed, TimeProvider time)
+internal sealed partial class DataGuard(NodeName node, IClusterStore store, ClusterFeed feed, TimeProvider time)
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan UnsettledInterval = TimeSpan.FromSeconds(5);

@@ -122,6 +122,7 @@ public static class DiskInspector
             Label = tags.GetValueOrDefault("LABEL"),
             ReadError = readError,
             SectorBytes = number is null ? null : BlockDevices.LogicalBlockSize(path),
+            FileSystemSectorBytes = int.TryParse(tags.GetValueOrDefault("BLOCK_SIZE"), out var unit) ? unit : null,
             IsBlank = readError is null && IsZero(file, 0) && IsZero(file, Math.Max(0, bytes - EdgeBytes)),
             IsReadOnly = Sysfs.Attribute(sysfs, "ro") == "1",
             UsedBy = FindUser(path, number),

@@ -68,7 +68,8 @@ internal sealed partial class DiskResource
                 return;
             attempt = begun;
             context.Tell("write-back.started", $"Writing snapshot {order.Snapshot[..8]} to {path} on {context.Node}.");
-            problem = await WriteAsync(request with { FormatArguments = check!.FormatArguments }, cancellationToken);
+            request = request with { FormatArguments = check!.FormatArguments, Features = check.Features };
+            problem = await WriteAsync(request, cancellationToken);
         }
 
         var error = problem is null ? null : $"{problem.Message} [{problem.Code}]";
@@ -94,7 +95,8 @@ internal sealed partial class DiskResource
 
         RefuseStale(header, order.Device);
         var uuid = header.Uuid.Length > 0 ? header.Uuid : order.Uuid ?? "";
-        await ClaimInStoreAsync(header with { Uuid = uuid }, order.Device, cancellationToken);
+        var claim = await IdentifyAsync(header with { Uuid = uuid }, order.Device, cancellationToken);
+        await ClaimInStoreAsync(claim, cancellationToken);
         await RefuseMountedAsync(header with { Uuid = uuid }, order.Device, cancellationToken);
         await _lock.TakeAsync(order.Device, cancellationToken);
     }
@@ -139,12 +141,18 @@ internal sealed partial class DiskResource
             var header = await ReadHeaderWithUuidAsync(order.Device, cancellationToken);
             await ClaimAsync(header, order.Device, ClaimState.Claimed, cancellationToken);
             if (context.DataGuard is { } guard && header.Uuid.Length > 0)
+            {
                 await guard.RecordDiskAsync(context.Role, context.Resource, order, header.Uuid, cancellationToken);
+                var written = await IdentifyAsync(header, order.Device, cancellationToken);
+                await guard.RecordMountAsync(written, isRestored: true, cancellationToken);
+            }
+
             if (order.FileSystem is not { } fileSystem)
                 return null;
 
             var target = Path.Join(_worker.Directory, Path.GetFileName(order.Path));
-            var options = string.Join(',', Options(fileSystem).Split(',').Where(option => option != "ro"));
+            string[] omitted = ["ro", .. request.Features?.UnusableOptions ?? []];
+            var options = string.Join(',', Options(fileSystem).Split(',').Except(omitted));
             await MountAsync(header, order.Device, fileSystem, new(target, options, WriteBackTag), cancellationToken);
             var restored = await _worker.RunAsync(WriteBackPhase.Files, request, cancellationToken);
             await context

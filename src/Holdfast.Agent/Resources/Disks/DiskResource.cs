@@ -1,11 +1,14 @@
 using System.ComponentModel;
+using System.Runtime.InteropServices;
 using Holdfast.Agent.Local;
 using Holdfast.Agent.Resources.Drbd;
 using Holdfast.Cluster;
+using Holdfast.Cluster.Devices;
 using Holdfast.Configuration;
 using Holdfast.Contracts.Disks;
 using Holdfast.Leash.Protocol;
 using Holdfast.Linux.Mounts;
+using Holdfast.Linux.Native;
 using Microsoft.Extensions.Logging;
 
 namespace Holdfast.Agent.Resources.Disks;
@@ -54,7 +57,9 @@ internal sealed partial class DiskResource(ResourceContext context, string tag) 
         var fileSystem = context.Resource.Text("filesystem") ?? header.FileSystem ?? await BlockDevices.FileSystemTypeAsync(path, cancellationToken)
             ?? throw ResourceFailure.Of("disk-no-filesystem", $"{path} has no file system.", $"Check the device name. If the disk is new, create one, for example with 'mkfs.ext4 {path}'.");
 
-        await ClaimInStoreAsync(header, path, cancellationToken);
+        var claim = await IdentifyAsync(header, path, cancellationToken);
+        context.DataGuard?.RequireCurrentDisk(claim);
+        await ClaimInStoreAsync(claim, cancellationToken);
         RefuseStale(header, path);
         await RefuseMountedAsync(header, path, cancellationToken);
         if (await _lock.TakeAsync(path, cancellationToken)) header = ReadHeader(path); // Until now a lost owner may have written.
@@ -67,6 +72,9 @@ internal sealed partial class DiskResource(ResourceContext context, string tag) 
         {
             await _tools.CloseAsync();
         }
+
+        if (context.DataGuard is { } records)
+            await records.RecordMountAsync(claim, isRestored: false, cancellationToken);
     }
 
     public async Task OfflineAsync(CancellationToken cancellationToken)
@@ -97,14 +105,20 @@ internal sealed partial class DiskResource(ResourceContext context, string tag) 
         : Attachment.Check() is { } unreachable ? unreachable
         : await _lock.CheckAsync(mount.Device, cancellationToken) is { } taken ? taken
         : mount.IsReadOnly && !Options("").Split(',').Contains("ro") ? $"the kernel remounted {Target} read-only; the disk or file system may be damaged"
+        : mount.FileSystem == "xfs" && IsShutDown() ? $"the kernel shut {Target} down after an error of its disk"
         : null;
 
-    private async Task ClaimInStoreAsync(DiskHeader header, string path, CancellationToken cancellationToken)
-    {
-        if (context.DeviceClaims is not { } claims) return;
-        var id = await DeviceIdReader.ReadAsync(path, header, cancellationToken);
-        await claims.ClaimAsync(new(context.Role.Name, context.Resource.Name, Device, id), context.Warrant.Epoch.ToEpoch(), cancellationToken);
-    }
+    // XFS stays mounted for writing after it has given up.
+    private bool IsShutDown() =>
+        LibC.statx(LibC.AtCurrentDirectory, Target, 0, LibC.BasicStats, out _) != 0
+        && Marshal.GetLastPInvokeError() == Errno.InputOutput;
+
+    private async Task<DeviceClaim> IdentifyAsync(DiskHeader header, string path, CancellationToken stop) =>
+        new(context.Role.Name, context.Resource.Name, Device, await DeviceIdReader.ReadAsync(path, header, stop));
+
+    private Task ClaimInStoreAsync(DeviceClaim claim, CancellationToken cancellationToken) =>
+        context.DeviceClaims?.ClaimAsync(claim, context.Warrant.Epoch.ToEpoch(), cancellationToken)
+        ?? Task.CompletedTask;
 
     private void RefuseStale(DiskHeader header, string path)
     {

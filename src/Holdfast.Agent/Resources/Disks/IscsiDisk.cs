@@ -59,7 +59,8 @@ internal sealed partial class IscsiDisk(ResourceContext context, IscsiLun lun, D
         select new SpecProblem(
             ResourceProperties.PathOf(after, disk, "device"),
             $"names a disk with outdated data, which {standIn.Lun} has replaced. Run 'holdfast recover failback' "
-                + $"on the appliance. To give up the newer data instead, first apply the current role without '{ReplacesKey}'."
+                + "on the appliance. To give up the newer data instead, stop the role, and first apply its current "
+                + $"declaration without '{ReplacesKey}'."
         );
 
     /// <summary>Checks what needs no login. The file system is first seen when the role starts.</summary>

@@ -59,7 +59,22 @@ internal sealed class DrbdDevice(DrbdModule module, int minor)
     private string Resource => $"holdfast-{Minor}";
 
     /// <summary>Gets the directory that tells the helper and the next agent how the device is configured.</summary>
+    /// <summary>Gets or sets the ID of a copy that lacks a write. Unlike a note, it outlives the device.</summary>
+    public string? CopyWithFailedWrite
+    {
+        get => File.Exists(FailedWriteFile) ? File.ReadAllText(FailedWriteFile) : null;
+        set
+        {
+            if (value is null)
+                File.Delete(FailedWriteFile);
+            else
+                File.WriteAllText(FailedWriteFile, value);
+        }
+    }
+
     private string Notes => Path.Join(module.Devices, Minor);
+
+    private string FailedWriteFile => $"{Notes}.failed-write";
 
     public DrbdState? Read() =>
         ProcDrbd.Parse(ProcDrbd.ReadText(), minor) is { } state

@@ -225,7 +225,7 @@ internal sealed class ReplicaKeeper(ReplicaServices services, int port) : IDispo
     // DRBD acknowledged the write because the peer has it, so this copy must not be attached again as the current one.
     private async Task<bool> RecordFailedWriteAsync(ClusterView view, ReplicaFacts facts, CancellationToken stop)
     {
-        if (!await Guard.DetachIfWriteFailedAsync(stop))
+        if (!await Guard.DetachIfWriteFailedAsync(facts.Own, stop))
             return false;
         if (facts.Own.State == ReplicaState.Failed)
             Guard.ForgetFailure();

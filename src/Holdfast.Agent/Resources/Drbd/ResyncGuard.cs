@@ -9,23 +9,24 @@ namespace Holdfast.Agent.Resources.Drbd;
 internal sealed class ResyncGuard(DrbdDevice device) : IDisposable
 {
     private KernelLog? _log;
-    private bool _hasFailed;
 
     /// <summary>Detaches a source on which a write has failed. DRBD would go on reading the old block.</summary>
     /// <returns>Whether a write has failed, until <see cref="ForgetFailure"/> is called.</returns>
-    public async Task<bool> DetachIfWriteFailedAsync(CancellationToken stop)
+    public async Task<bool> DetachIfWriteFailedAsync(DiskReplica copy, CancellationToken stop)
     {
         // The write may have failed while no agent was running.
         if (_log is null && device.PassesErrorsSince is { } position)
             _log = KernelLog.TryOpen(position);
-        _hasFailed |= _log?.HasReported($"{Path.GetFileName(device.DevicePath)}: local WRITE IO error") == true;
-        if (_hasFailed && device.Read() is { Disk: not DrbdDisk.Diskless })
+        if (_log?.HasReported($"{Path.GetFileName(device.DevicePath)}: local WRITE IO error") == true)
+            device.CopyWithFailedWrite = copy.Id;
+        var hasFailed = device.CopyWithFailedWrite == copy.Id;
+        if (hasFailed && device.Read() is { Disk: not DrbdDisk.Diskless })
             await device.DetachAsync(stop);
-        return _hasFailed;
+        return hasFailed;
     }
 
     /// <summary>Call this once the cluster has recorded the copy as failed.</summary>
-    public void ForgetFailure() => _hasFailed = false;
+    public void ForgetFailure() => device.CopyWithFailedWrite = null;
 
     /// <summary>Call this before a connection is made.</summary>
     public Task PrepareAsync(ReplicaFacts facts, CancellationToken stop) =>

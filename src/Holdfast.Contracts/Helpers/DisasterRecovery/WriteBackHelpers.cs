@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using Holdfast.Cluster.Roles;
+using Holdfast.Contracts.Disks;
 using Holdfast.Contracts.Formatting;
 
 namespace Holdfast.Contracts.Helpers.DisasterRecovery;
@@ -56,11 +57,18 @@ public sealed record WriteBackRequest(WriteBackOrder Order, string Directory)
 
     /// <summary>Gets the options for mkfs that the check has returned.</summary>
     public IReadOnlyList<string>? FormatArguments { get; init; }
+
+    /// <summary>Gets the features that the check has returned.</summary>
+    public FileSystemFeatures? Features { get; init; }
 }
 
 /// <param name="FormatArguments">From a check: the options for mkfs that make the files fit.</param>
 /// <param name="SafetyCopy">From a save: the snapshot's ID.</param>
-public sealed record WriteBackResult(IReadOnlyList<string>? FormatArguments = null, string? SafetyCopy = null);
+public sealed record WriteBackResult(IReadOnlyList<string>? FormatArguments = null, string? SafetyCopy = null)
+{
+    /// <summary>Gets, from a check, what the mount options need of a new file system.</summary>
+    public FileSystemFeatures? Features { get; init; }
+}
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
 [JsonSerializable(typeof(WriteBackRequest))]

@@ -1,0 +1,31 @@
+using Holdfast.Blocks.State;
+using Holdfast.Linux.Files;
+
+namespace Holdfast.Blocks.Overlays;
+
+/// <summary>The overlay that a finished mirror has left behind, in the state directory of a recovery.</summary>
+public sealed class MovedDisk(string stateDirectory, int disk)
+{
+    private readonly OverlayFiles _files = new(Path.Join(stateDirectory, StateDirectory.DataName), disk);
+
+    /// <summary>Gets whether the overlay still equals the target, unless another program has written to that.</summary>
+    public bool IsOverlayCurrent => File.Exists(_files.Unchanged);
+
+    /// <summary>Gets when the overlay was last written; null if the disk has not moved.</summary>
+    public DateTimeOffset? OverlayTime => File.Exists(_files.Moved) ? File.GetLastWriteTimeUtc(_files.Overlay) : null;
+
+    /// <summary>Records that the target has been written.</summary>
+    public void OutdateOverlay() => _files.Remove(_files.Unchanged);
+
+    /// <summary>Makes the overlay the disk again. Whatever was written to the target since the move is left out.</summary>
+    /// <exception cref="HoldfastException"><c>recovery.running</c>.</exception>
+    public void ReturnToOverlay()
+    {
+        if (!File.Exists(_files.Moved))
+            return;
+        using var locked = StateDirectory.Lock(stateDirectory);
+        File.Delete(_files.Moved);
+        File.Delete(_files.Unchanged);
+        DurableFolder.Sync(_files.Directory);
+    }
+}
