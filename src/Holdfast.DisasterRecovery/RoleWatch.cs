@@ -9,6 +9,8 @@ namespace Holdfast.DisasterRecovery;
 /// <summary>Waits for a role within a step, and reports what it does. It outlasts a restart of the agent or a failover.</summary>
 internal sealed class RoleWatch(DisasterRecoveryContext context, IClusterClient cluster)
 {
+    private const int MostStarts = 2;
+
     public static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
 
     /// <exception cref="HoldfastException">The cluster was unavailable, or the role blocked, for two minutes.</exception>
@@ -57,6 +59,29 @@ internal sealed class RoleWatch(DisasterRecoveryContext context, IClusterClient 
             role => role.Desired == DesiredState.Offline || RequireNotFailed(role).State == "online",
             cancellationToken
         );
+
+    /// <summary>Waits until a role has kept running, unless it is set to offline.</summary>
+    /// <remarks>A failed role is retried, so the phase alone could be missed, and the wait would never end.</remarks>
+    /// <exception cref="HoldfastException">Code <c>role.failed</c>: it failed, or two owners gave it up.</exception>
+    public Task<RoleSummary> UntilSettledAsync(string name, CancellationToken cancellationToken)
+    {
+        HashSet<string> epochs = [];
+        string? failure = null;
+        return UntilAsync(name, IsDecided, cancellationToken);
+
+        bool IsDecided(RoleSummary role)
+        {
+            if (role.Desired == DesiredState.Offline || IsSettled(RequireNotFailed(role)))
+                return true;
+            failure = role.Resources.FirstOrDefault(one => one.State == "failed")?.Reason ?? failure;
+            if (role.Owner is not null && epochs.Add(role.Epoch) && epochs.Count > MostStarts)
+                throw Stuck(role with { Reason = failure ?? "it keeps restarting" }, "role.failed", "failed");
+            return false;
+        }
+    }
+
+    public static bool IsSettled(RoleSummary role) =>
+        role is { State: "online", Settling: false, Desired: DesiredState.Online };
 
     /// <exception cref="HoldfastException">Code <c>role.failed</c>.</exception>
     public static RoleSummary RequireNotFailed(RoleSummary role) =>

@@ -8,7 +8,7 @@ public sealed class MountNeedsTests
 {
     [Theory]
     [InlineData("ext4", "noatime", "|||")]
-    [InlineData("ext4", "prjquota,quota", "-O project|prjquota usrquota||")]
+    [InlineData("ext4", "prjquota,quota", "|prjquota usrquota||")]
     [InlineData("ext4", "usrquota,usrjquota=aquota.user,jqfmt=vfsv1", "|||")]
     [InlineData("ext4", "journal_path=/dev/sdc", "|||journal_path=/dev/sdc")]
     [InlineData("ext3", "prjquota", "|||prjquota")]

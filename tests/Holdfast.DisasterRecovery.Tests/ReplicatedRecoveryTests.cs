@@ -52,7 +52,8 @@ public sealed class ReplicatedRecoveryTests
     [InlineData("a b", "a b", null, 5, "iscsi://192.0.2.1:8900/")]
     [InlineData("a b", "b", null, 5, "iscsi://[fd00::2]:8900/")]
     [InlineData("b", "a b", null, 5, "iscsi://[fd00::2]:8900/")]
-    [InlineData("a", "b", null, 5, "No possible owner")]
+    [InlineData("a", "b", null, 5, "is down. Start it.")]
+    [InlineData("x", "b", null, 5, "No possible owner")]
     [InlineData("a b", "a b", "web", 5, "Role web uses")]
     [InlineData("a b", "a b", null, 4, "cluster upgrade --finish")]
     public void A_failback_needs_an_unused_disk_and_an_owner_that_is_up(

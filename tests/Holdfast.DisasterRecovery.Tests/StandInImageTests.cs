@@ -1,5 +1,8 @@
+using Holdfast.Agent.Resources.Disks;
+using Holdfast.Cluster.Roles;
 using Holdfast.Contracts.DisasterRecovery;
 using Holdfast.DisasterRecovery.Storage;
+using Holdfast.DisasterRecovery.Volumes;
 using Holdfast.Vault.Backends;
 using Holdfast.Vault.Crypto;
 using Holdfast.Vault.Repository;
@@ -28,12 +31,46 @@ public sealed class StandInImageTests
     [RootFact]
     public Task Btrfs_gets_its_subvolume() => AssertAsync("btrfs", "subvol=@/data,subvolid=256", $"{Mount} $1");
 
+    [RootFact]
+    public async Task Btrfs_is_created_again_with_the_UUID_that_its_device_still_has()
+    {
+        using var directory = new TempDirectory();
+        var order = new WriteBackOrder("data", "", "", "", "/srv", directory["disk"], 320 << 20)
+        {
+            FileSystem = "btrfs",
+            Uuid = $"{Guid.NewGuid()}",
+        };
+        await using (var disk = File.Create(order.Device))
+            disk.SetLength(order.DeviceBytes);
+        var device = (await TestProcess.RunAsync("/usr/sbin/losetup", "--find", "--show", order.Device)).Output.Trim();
+        try
+        {
+            for (var round = 0; round < 2; round++)
+                await FileSystems.CreateAsync(
+                    order with
+                    {
+                        Device = device,
+                    },
+                    [],
+                    new() { Subvolume = "data" },
+                    null,
+                    default
+                );
+
+            Assert.Equal(order.Uuid, (await DiskInspector.InspectAsync(device, default)).Uuid);
+        }
+        finally
+        {
+            await TestProcess.RunAsync("/usr/sbin/losetup", "--detach", device);
+        }
+    }
+
     private static async Task AssertAsync(string type, string options, string script)
     {
         using var scratch = await ScratchVault.MakeAsync();
         var source = Directory.CreateDirectory(scratch["data"]).FullName;
         await File.WriteAllTextAsync(Path.Join(source, "file"), "content");
-        Assert.Equal(0, (await scratch.RunAsync("backup", source)).ExitCode);
+        Assert.Equal(0, (await scratch.RunAsync("backup", source)).Exit);
         using var password = new VaultPassword("secret");
         await using var vault = await VaultRepository.OpenAsync(new DirectoryBackend(scratch.Vault), password, default);
         await vault.LoadIndexAsync(default);
@@ -42,7 +79,7 @@ public sealed class StandInImageTests
         {
             Directory = Directory.CreateDirectory(scratch["volume"]).FullName,
             Volume = new LayoutVolume("db", "data", "/dev/sdb", source) { FileSystem = type, MountOptions = options },
-            Bytes = 320 << 20,
+            Bytes = 1 << 30,
         };
         using var context = new DisasterRecoveryContext
         {

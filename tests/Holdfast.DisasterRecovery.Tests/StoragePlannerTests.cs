@@ -43,7 +43,7 @@ public sealed class StoragePlannerTests
         Assert.True(files.EstimatedSeconds > image.EstimatedSeconds);
         Assert.Contains("restored completely", Assert.Single(files.Warnings), StringComparison.Ordinal);
         Assert.Equal(8 * GiB, StandInsOf(files)[0].Bytes);
-        AssertBlocked(Facts(Files) with { FreeBytes = GiB }, "needs 1.2");
+        AssertBlocked(Facts(Files) with { FreeBytes = GiB }, "needs 1.3");
     }
 
     [Fact]

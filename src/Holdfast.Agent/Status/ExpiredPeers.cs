@@ -14,7 +14,7 @@ internal sealed class ExpiredPeers(TimeProvider time)
 
     private readonly ConcurrentDictionary<string, Probe> _probes = new();
 
-    /// <param name="patience">How long to wait for a probe that has just begun. A machine that is off never answers.</param>
+    /// <param name="patience">How long to wait for a new probe. A machine that is off never answers.</param>
     public async Task<List<ClusterWarning>> WarningsAsync(IEnumerable<NodeRecord> down, TimeSpan patience)
     {
         var probes = down.ToDictionary(node => node.Name.Value, ProbeOf);

@@ -4,8 +4,8 @@ using Holdfast.Linux.Native;
 namespace Holdfast.Blocks.Overlays;
 
 /// <summary>
-/// A mirror's target as QEMU writes it. QEMU cannot abandon a request, and the disk's own writes wait for the target. So
-/// once a request has stalled or failed, every request fails. The caller keeps ownership of the target.
+/// A mirror's target as QEMU writes it. QEMU cannot abandon a request, and the disk's own writes wait for the target.
+/// So once a request has stalled or failed, every request fails. The caller keeps ownership of the target.
 /// </summary>
 internal sealed class MirrorWriter(IBlockDevice target, TimeProvider time) : IBlockDevice
 {

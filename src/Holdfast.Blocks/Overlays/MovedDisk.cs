@@ -17,7 +17,7 @@ public sealed class MovedDisk(string stateDirectory, int disk)
     /// <summary>Records that the target has been written.</summary>
     public void OutdateOverlay() => _files.Remove(_files.Unchanged);
 
-    /// <summary>Makes the overlay the disk again. Whatever was written to the target since the move is left out.</summary>
+    /// <summary>Makes the overlay the disk again. It lacks what was written since the move.</summary>
     /// <exception cref="HoldfastException"><c>recovery.running</c>.</exception>
     public void ReturnToOverlay()
     {

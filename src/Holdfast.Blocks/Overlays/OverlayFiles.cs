@@ -102,7 +102,7 @@ public sealed record OverlayFiles(string Directory, int Disk)
         }
     }
 
-    /// <summary>Makes a file on the same file system the base, unless there is one. The file keeps its name too.</summary>
+    /// <summary>Makes a file on the same file system the base, unless there is one. It keeps its name too.</summary>
     /// <exception cref="HoldfastException"><c>overlay.damaged</c>.</exception>
     public void LinkBase(string prepared)
     {

@@ -4,8 +4,8 @@ using Holdfast.Linux.Native;
 namespace Holdfast.Blocks.Overlays;
 
 /// <summary>
-/// A disk whose writes wait for space. A guest's file system is damaged if only some of its writes fail, and a guest has
-/// no session that could end. The caller keeps ownership of the disk.
+/// A disk whose writes wait for space. A guest's file system is damaged if only some of its writes fail, and a guest
+/// has no session that could end. The caller keeps ownership of the disk.
 /// </summary>
 internal sealed class WaitingDisk(IBlockDevice disk, TimeProvider time) : IBlockDevice
 {

@@ -55,7 +55,7 @@ internal sealed class SessionTable(ProblemLog problems)
                     ErrorKind.Unavailable,
                     ReadOnlyCode,
                     $"A write of {nexus.Port} failed for lack of space, so all its writes now fail.",
-                    "Free some space. Then unmount the disk, log out and log in again, or restart the role that uses it."
+                    "Free some space. Then restart the role that uses the disk, or unmount it and log in again."
                 )
             );
         }

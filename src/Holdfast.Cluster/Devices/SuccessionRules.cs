@@ -79,8 +79,8 @@ public static class SuccessionRules
             );
     }
 
-    /// <summary>Returns the role after a node has mounted a device: the same instance if there is nothing to store.</summary>
-    /// <param name="isRestored">Whether a recovery has written the device, which makes any device the current one.</param>
+    /// <summary>Returns the role after a node has mounted a device: an equal one if nothing has changed.</summary>
+    /// <param name="isRestored">Whether a recovery has written the device, which makes it the current one.</param>
     public static RoleSpec AfterMount(RoleSpec role, ResourceName disk, string device, DeviceId found, bool isRestored)
     {
         if (role.SuccessionOf(disk) is not { } own)

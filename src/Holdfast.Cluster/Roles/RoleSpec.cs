@@ -141,7 +141,11 @@ public sealed record RoleSpec
 
     /// <summary>Gets which devices have the current data of its replaced disks. No part of its declaration.</summary>
     [Upgrades.SinceFormat(Devices.DiskSuccession.SinceFormat)]
-    public ImmutableArray<Devices.DiskSuccession> Successions { get; init => field = value.IsDefault ? [] : value; } = [];
+    public ImmutableArray<Devices.DiskSuccession> Successions
+    {
+        get;
+        init => field = value.IsDefault ? [] : value;
+    } = [];
 
 #if HOLDFAST_NEXT_FORMAT // A key that only the next build of the tests has.
     /// <summary>Gets what it is for, in the words of who declared it; null when they said nothing.</summary>

@@ -30,7 +30,7 @@ public sealed record DiskFacts(string Path, long Bytes)
     /// <summary>Gets its logical sector size; null for an image file.</summary>
     public int? SectorBytes { get; init; }
 
-    /// <summary>Gets the largest sector size on which its file system can be mounted; null if that is unknown.</summary>
+    /// <summary>Gets the largest sector size on which its file system can be mounted; null if unknown.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? FileSystemSectorBytes { get; init; }
 

@@ -63,8 +63,8 @@ public sealed record RecoveryDiskBackup(string Snapshot, DateTimeOffset Time)
     /// <summary>Says which changes of a disk a discard would lose.</summary>
     public static string DescribeUnsaved(int disk, RecoveryDiskBackup? last) =>
         last is null
-            ? $"The changes to disk {disk} are in no backup, unless its clients have made one."
-            : $"The changes to disk {disk} since snapshot {last.Snapshot[..8]} of {Phrases.Instant(last.Time)} are "
+            ? $"Any changes to disk {disk} are in no backup, unless its clients have made one."
+            : $"Any changes to disk {disk} since snapshot {last.Snapshot[..8]} of {Phrases.Instant(last.Time)} are "
                 + "in no backup, unless its clients have made one.";
 }
 

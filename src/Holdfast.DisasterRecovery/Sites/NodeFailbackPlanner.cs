@@ -61,10 +61,7 @@ internal static class NodeFailbackPlanner
                 where Holds(volume, target, disk)
                 select $"{target} is the shared disk {volume.Id}. Correct --to.",
                 .. disk.SectorBytes > 512
-                    ?
-                    [
-                        $"{target} has sectors of {disk.SectorBytes} bytes, and the node's disk boots only from sectors of 512.",
-                    ]
+                    ? [$"{target} has sectors of {disk.SectorBytes} bytes, and the node boots only from 512."]
                     : (string[])[],
                 .. movedTo is null
                     ? failback

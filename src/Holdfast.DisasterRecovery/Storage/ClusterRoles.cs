@@ -110,14 +110,11 @@ internal sealed class ClusterRoles(IClusterClient cluster, DisasterRecoveryConte
         foreach (var role in roles)
             await cluster.CallAsync(RoleApi.Start.At(role), cancellationToken);
         foreach (var role in roles)
-            await new RoleWatch(context, cluster).UntilAsync(role, IsDecided, cancellationToken);
-
-        static bool IsDecided(RoleSummary role) =>
-            role.Desired == DesiredState.Offline || IsSettled(RoleWatch.RequireNotFailed(role));
+            await new RoleWatch(context, cluster).UntilSettledAsync(role, cancellationToken);
     }
 
     public async Task<bool> IsRunningAsync(string role, CancellationToken cancellationToken) =>
-        IsSettled((await cluster.CallAsync(RoleApi.Get.At(role), cancellationToken)).Summary);
+        RoleWatch.IsSettled((await cluster.CallAsync(RoleApi.Get.At(role), cancellationToken)).Summary);
 
     /// <summary>Deletes those of these roles that exist, and returns when they are gone.</summary>
     public async Task DeleteAsync(IReadOnlyCollection<string> names, CancellationToken cancellationToken)
@@ -152,9 +149,6 @@ internal sealed class ClusterRoles(IClusterClient cluster, DisasterRecoveryConte
             // Nothing is left to change.
         }
     }
-
-    private static bool IsSettled(RoleSummary role) =>
-        role is { State: "online", Settling: false, Desired: DesiredState.Online };
 
     private static bool IsStopped(RoleSummary role) =>
         RoleWatch.Overruled(role, DesiredState.Offline) is { } started

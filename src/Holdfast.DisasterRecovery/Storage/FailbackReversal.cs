@@ -3,7 +3,7 @@ using Holdfast.Contracts.DisasterRecovery;
 
 namespace Holdfast.DisasterRecovery.Storage;
 
-/// <summary>Takes the failback of one role back, from any point before the appliance's copies are deleted (ADR 178).</summary>
+/// <summary>Takes one role's failback back, at any point before the clean-up (ADR 178).</summary>
 /// <param name="volumes">The role's volumes in the plan.</param>
 internal sealed class FailbackReversal(
     DisasterRecoveryContext context,
@@ -89,7 +89,8 @@ internal sealed class FailbackReversal(
         var target = new StandInTarget(context, one.StandIn);
         try
         {
-            await targets.AttachAsync(context, one, stop);
+            // An owner that failed may have left its reservation.
+            _ = targets.TryClearReservation(await targets.AttachAsync(context, one, stop), Role);
             await target.StartAsync(stop);
             return null;
         }

@@ -70,24 +70,25 @@ internal sealed class FailbackSteps(RecoveryPlan plan, IFailbackDisks? targets =
         {
             var (role, isStarted) = (volumes.Key, StorageSteps.StartedBy(plan).Contains(volumes.Key));
             var device = (await cluster.ReadDiskAsync(volumes.First().StandIn.Volume, cancellationToken)).Disk.Device;
-            var isFinal =
-                !volumes.All(one => StandInFiles.HasRecovery(one.StandIn.StateDirectory))
-                || (
-                    device != volumes.First().StandIn.Url
-                    && ((hasRun && isStarted) || await cluster.IsRunningAsync(role, cancellationToken))
+            var isKept = volumes.All(one => StandInFiles.HasRecovery(one.StandIn.StateDirectory));
+            var isSwitched = device != volumes.First().StandIn.Url;
+            if (
+                isSwitched
+                && (!isKept || (hasRun && isStarted) || await cluster.IsRunningAsync(role, cancellationToken))
+            )
+                states.Add(
+                    $"Role {role} has run on its repaired disks, and stays there. Resume its image jobs, and "
+                        + "delete the appliance's outdated copies with 'holdfast recovery discard'."
                 );
-            states.AddRange(
-                isFinal
-                    ?
-                    [
-                        $"Role {role} has run on its repaired disks, and stays there. Resume its image jobs, and delete "
-                            + "the appliance's outdated copies with 'holdfast recovery discard'.",
-                    ]
-                    : await new FailbackReversal(context, cluster, _targets, [.. volumes]).RunAsync(
+            else if (!isKept)
+                states.Add($"A stand-in of role {role} was discarded. Run 'holdfast recover storage' again.");
+            else
+                states.AddRange(
+                    await new FailbackReversal(context, cluster, _targets, [.. volumes]).RunAsync(
                         isStarted && mayHaveStopped,
                         cancellationToken
                     )
-            );
+                );
         }
 
         return string.Join(' ', states);
@@ -288,8 +289,9 @@ internal sealed class FailbackSteps(RecoveryPlan plan, IFailbackDisks? targets =
             await target.DeleteBackupsAsync(cancellationToken);
             context.Warn(
                 $"Role {standIn.Volume.Role} is not running, so the appliance keeps its copy of {standIn.Volume.Id}. "
-                    + $"Once the role runs on {one.Declared.Device}, run 'holdfast recovery discard {standIn.Recovery}'. "
-                    + $"If it does not start there, 'holdfast recover storage --volumes {standIn.Volume.Id}' returns to that copy."
+                    + $"Once the role runs on {one.Declared.Device}, run 'holdfast recovery discard "
+                    + $"{standIn.Recovery}'. If it does not start there, 'holdfast recover storage --volumes "
+                    + $"{standIn.Volume.Id}' returns to that copy."
             );
         }
     }

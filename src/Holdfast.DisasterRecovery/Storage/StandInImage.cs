@@ -18,7 +18,7 @@ internal sealed class StandInImage(DisasterRecoveryContext context, StandIn stan
 
     private string MountPoint => Path.Join(Work, "mount", Path.GetFileName(standIn.Volume.Path));
 
-    /// <summary>The file system to create. If the files allow, it can fail back to a disk with any sector size.</summary>
+    /// <summary>The file system to create. If the files allow, it fits a disk with any sector size.</summary>
     public static FileSystemTarget TargetOf(StandIn standIn, Snapshot snapshot, FileDemand? files)
     {
         var target = new FileSystemTarget(standIn.FileSystem, standIn.Bytes, LargestSector, standIn.Volume.MountOptions)

@@ -28,7 +28,7 @@ internal sealed class StandInTarget(DisasterRecoveryContext context, StandIn sta
 
     public Task StartAsync(CancellationToken cancellationToken) => Roles.StartAsync([standIn.Name], cancellationToken);
 
-    /// <summary>Returns the keys by which a role of the cluster uses the stand-in, and saves its secret there.</summary>
+    /// <summary>Returns the keys by which a role uses the stand-in, and saves its secret in the cluster.</summary>
     public async Task<DiskDeclaration> OfferAsync(ClusterRoles cluster, CancellationToken cancellationToken)
     {
         var secret = await cluster.SealAsync(standIn, StandInFiles.ReadSecret(standIn.SecretFile), cancellationToken);

@@ -54,6 +54,9 @@ internal static class FileSystems
         CancellationToken cancellationToken
     )
     {
+        // mkfs.btrfs refuses a UUID that any device has, even the one that it is to format.
+        if (order.FileSystem == "btrfs")
+            await RunAsync("wipefs", ["--all", "--quiet", order.Device], order, cancellationToken);
         var arguments = ArgumentsOf(order, [.. tuning, .. features.Arguments]);
         await RunAsync($"mkfs.{order.FileSystem}", arguments, order, cancellationToken);
         if (features.Subvolume is { } subvolume)

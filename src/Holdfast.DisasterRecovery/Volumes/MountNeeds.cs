@@ -60,15 +60,15 @@ internal static class MountNeeds
     private static FileSystemFeatures OfExt(FileSystemTarget target)
     {
         var declared = target.Options.Select(option => option == "quota" ? "usrquota" : option);
-        var quotas = (target.Recorded?.Quotas ?? declared).Intersect(["usrquota", "grpquota", "prjquota"]);
-        var hasProjects = target.Options.Contains("prjquota");
-        return target.Type != "ext4"
-            ? new() { UnusableOptions = hasProjects ? ["prjquota"] : [] }
-            : new()
+        var known = target.Recorded?.Quotas ?? declared;
+        var hasFiles = target.HasOption("usrjquota=") || target.HasOption("grpjquota=");
+        string[] projects = target.Options.Contains("prjquota") ? ["prjquota"] : [];
+        return target.Type == "ext4"
+            ? new()
             {
-                Arguments = hasProjects ? ["-O", "project"] : [],
-                Quotas = target.HasOption("usrjquota=") || target.HasOption("grpjquota=") ? [] : [.. quotas],
-            };
+                Quotas = [.. projects.Union(hasFiles ? [] : known.Intersect(["usrquota", "grpquota", "prjquota"]))],
+            }
+            : new() { UnusableOptions = projects };
     }
 
     private static FileSystemFeatures OfXfs(FileSystemTarget target) =>

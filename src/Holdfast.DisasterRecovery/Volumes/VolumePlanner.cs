@@ -281,7 +281,7 @@ internal static class VolumePlanner
         if (content.IsImage)
             yield break;
 
-        yield return "The file system is created with default settings, except for what its files and mount options need.";
+        yield return "The file system gets default settings, except for what its files and mount options need.";
         if (snapshot.Facts.Consistency == SnapshotConsistency.Unknown)
             yield return "Files that were read live may be inconsistent with each other, so a database needs a snapshot that was made while it was stopped.";
         if (FitOf(facts) is { IsCertain: false, Problems: [] } fit)

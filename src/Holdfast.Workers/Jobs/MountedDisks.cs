@@ -7,7 +7,7 @@ using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.Workers.Jobs;
 
-/// <summary>Reads the format of mounted disks from the kernel. It needs no root, and does not read the devices.</summary>
+/// <summary>Reads the format of mounted disks from the kernel. It needs no root, and reads no device.</summary>
 internal static class MountedDisks
 {
     private const uint GetQuotaFormat = 0x800004;

@@ -71,7 +71,7 @@ internal sealed class StoppedRecovery : IDisposable
                 var unsaved = DescribeUnsaved();
                 _state.Delete();
                 RemoveIfEmpty();
-                return $"Deleted the recovery's state{changes} in {Path}.{unsaved}{mirror}";
+                return $"Deleted the recovery's state{changes} in {Path}.{mirror}{unsaved}";
             }
 
             var isHydrated = _restore.IsHydrated;

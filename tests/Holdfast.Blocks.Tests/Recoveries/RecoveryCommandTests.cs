@@ -32,7 +32,7 @@ public sealed class RecoveryCommandTests
         (await workspace.HoldfastAsync("recovery", "mirror", "lun", "--target", workspace["mirror"])).Succeeded();
         var refused = await workspace.HoldfastAsync("recovery", "discard", "lun", "--json");
         refused.FailedWith("recovery.has-changes");
-        refused.FailedWith("64.0 KiB of changes");
+        refused.FailedWith("64.0 KiB of changes. Any changes to disk 0 are in no backup");
         refused.FailedWith("The mirror of lun is not finished");
         string[] discardOther = ["recovery", "discard", state, "--yes", "--name", "other"];
         (await workspace.HoldfastAsync(discardOther)).FailedWith("recovery.other-owner");

@@ -42,14 +42,19 @@ public sealed class FailbackStepsTests(StepVault vault) : IClassFixture<StepVaul
     }
 
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task A_role_that_does_not_start_on_the_repaired_disk_returns_with_every_write(bool writes)
+    [InlineData(false, false)]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    public async Task A_role_that_does_not_start_on_the_repaired_disk_returns_with_every_write(
+        bool writes,
+        bool retries
+    )
     {
         using var harness = new StepHarness(vault);
         var (plan, cluster, standIn) = (await ArrangeAsync(harness), harness.Cluster, harness.Plans.StandIn);
         var served = cluster.Declared;
         cluster.Roles.BadDevice = (FakeCluster.Device, writes);
+        cluster.Roles.RetriesAtOnce = retries;
 
         await harness.AssertFailsAsync(plan, "role.failed");
 

@@ -16,9 +16,13 @@ internal sealed class FakeRoles(FakeDisks disks)
     private readonly Dictionary<string, RoleSpec> _specs = [];
     private readonly HashSet<string> _owned = [];
     private readonly HashSet<string> _failed = [];
+    private int _epoch;
 
     /// <summary>Gets or sets a device on which a role fails to start, and whether it writes before that.</summary>
     public (string Device, bool Writes)? BadDevice { get; set; }
+
+    /// <summary>Gets or sets whether a failed role is only ever seen in its next start.</summary>
+    public bool RetriesAtOnce { get; set; }
 
     /// <summary>Gets whether no role has mounted the device that was declared last.</summary>
     public bool IsDeviceUnused { get; private set; }
@@ -172,6 +176,13 @@ internal sealed class FakeRoles(FakeDisks disks)
             WriteBack = role.WriteBack,
         };
         return IsRunning(name) ? free with { Owner = "a", Phase = PlacementPhase.Assigned, State = "online" }
+            : _failed.Contains(name) && RetriesAtOnce && role.Desired == DesiredState.Online
+                ? free with
+                {
+                    Owner = "a",
+                    State = "starting",
+                    Epoch = $"1.{++_epoch}",
+                }
             : _failed.Contains(name) ? free with { Phase = PlacementPhase.Failed }
             : free;
     }

@@ -55,7 +55,7 @@ start_storage() {
 
 # create_site DB_MIB: the administrator logs in to the first LUN. The second is left to its disk resource.
 create_site() {
-  modprobe -a iscsi_tcp sd_mod loop ext4 crc32c_generic
+  modprobe -a iscsi_tcp sd_mod loop ext4 crc32c_generic quota_v2
   mkdir -p $site/appliance/data /run/lock/iscsi /dev/disk/by-id
   chmod 755 $site
   for host in 1 2 3; do ip address add 10.9.0.$host/32 dev lo; done
@@ -70,7 +70,7 @@ create_site() {
   (cd / && setpriv --reuid postgres --regid postgres --init-groups \
     /usr/lib/postgresql/*/bin/initdb --no-sync --no-locale --wal-segsize=1 -D $site/db/pg >/dev/null 2>&1)
   mkfs.ext4 -q -d $site/db $site/db.img "$1M" >/dev/null
-  mkfs.ext4 -q $site/files.img 24M >/dev/null
+  mkfs.ext4 -q -O quota,project $site/files.img 24M >/dev/null
   rm -r $site/db
   echo storage-secret >$site/san.secret
   start_storage

@@ -24,7 +24,7 @@ internal sealed partial class DataGuard
         );
     }
 
-    /// <summary>Returns once the first mount of a successor is stored, so that a failback knows it may be written.</summary>
+    /// <summary>Returns once a successor's first mount is stored. A failback must know that it is in use.</summary>
     public async Task RecordMountAsync(DeviceClaim disk, bool isRestored, CancellationToken cancellationToken)
     {
         while (View is var view && view.Roles.TryGetValue(disk.Role, out var role))

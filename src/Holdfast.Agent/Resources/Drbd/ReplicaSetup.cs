@@ -57,7 +57,7 @@ internal sealed class ReplicaSetup(ReplicaServices services, ReplicaKeeper keepe
             { Content: not null } or { IsBlank: false } when !adopt => (
                 $"holds data ({device.Content ?? "of an unknown kind"})",
                 $"If that is no longer needed, erase it with 'blkdiscard --force --zeroout {device.Path}'. "
-                    + "To mirror an existing file system, see --adopt."
+                    + "To mirror an existing file system, see 'holdfast disk create --adopt'."
             ),
             _ => default((string?, string?)),
         };

@@ -1,5 +1,5 @@
 import type { Recovery, StartRecoveryRequest } from '../api/management';
-import { bytes } from './format';
+import { bytes, moment } from './format';
 
 export type RecoveryKind = Recovery['kind'];
 export type RecoverySource = Pick<StartRecoveryRequest, 'vault' | 'snapshot' | 'database'>;
@@ -13,6 +13,14 @@ export const kindNames: Record<RecoveryKind, string> = {
 
 /** The image files and moved disks. They have no overlay, so a discard keeps their data. */
 export const keptDisks = ({ status }: Recovery) => status?.disks?.filter((disk) => !disk.hasOverlay) ?? [];
+
+const unsavedOf = ({ status }: Recovery) =>
+  (status?.disks ?? [])
+    .filter((disk) => disk.hasOverlay)
+    .map(({ number, lastBackup }) => {
+      const since = lastBackup ? ` since ${moment(lastBackup.time)}` : '';
+      return `Any changes to disk ${number}${since} are in no backup, unless its clients have made one.`;
+    });
 
 /** What discarding a recovery deletes and what it keeps. */
 export function lossOf(recovery: Recovery): string {
@@ -29,7 +37,7 @@ export function lossOf(recovery: Recovery): string {
   // The confirmation for the kept disks also covers writes to the others before the stop.
   if (mayHaveChanges === false && !status?.disks?.some((disk) => disk.hasOverlay)) return kept;
   const changes = status?.changedBytes ? `${bytes(status.changedBytes)} of changes` : 'Any changes';
-  return `${changes} in its overlays are permanently deleted. ${kept}`.trimEnd();
+  return [`${changes} in its overlays are permanently deleted.`, ...unsavedOf(recovery), kept].join(' ').trimEnd();
 }
 
 /** The fields of the form that starts a recovery. An empty text means the default. */
