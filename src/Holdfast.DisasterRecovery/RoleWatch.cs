@@ -12,6 +12,7 @@ internal sealed class RoleWatch(DisasterRecoveryContext context, IClusterClient 
     private const int MostStarts = 2;
 
     public static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan StableAfter = TimeSpan.FromSeconds(10);
 
     /// <exception cref="HoldfastException">The cluster was unavailable, or the role blocked, for two minutes.</exception>
     public async Task<RoleSummary> UntilAsync(
@@ -67,12 +68,16 @@ internal sealed class RoleWatch(DisasterRecoveryContext context, IClusterClient 
     {
         HashSet<string> epochs = [];
         string? failure = null;
+        long? runningSince = null;
         return UntilAsync(name, IsDecided, cancellationToken);
 
         bool IsDecided(RoleSummary role)
         {
-            if (role.Desired == DesiredState.Offline || IsSettled(RequireNotFailed(role)))
+            if (role.Desired == DesiredState.Offline)
                 return true;
+            runningSince = IsSettled(RequireNotFailed(role)) ? runningSince ?? context.Time.GetTimestamp() : null;
+            if (runningSince is { } since)
+                return context.Time.GetElapsedTime(since) >= StableAfter;
             failure = role.Resources.FirstOrDefault(one => one.State == "failed")?.Reason ?? failure;
             if (role.Owner is not null && epochs.Add(role.Epoch) && epochs.Count > MostStarts)
                 throw Stuck(role with { Reason = failure ?? "it keeps restarting" }, "role.failed", "failed");
