@@ -29,6 +29,7 @@ internal sealed class Gate(Func<LocalNode?> self, Func<RequestDelegate?> managem
     private const string Joining = "/v1/peer/join";
     private const string Authority = "/v1/peer/authority";
     private const string Standing = "/v1/peer/standing";
+    private const string RecoveryState = "/v1/peer/recovery";
     private const string BetweenNodes = "/v1/peer";
 
     /// <summary>Lets a request of the local socket pass, or refuses it.</summary>
@@ -54,7 +55,8 @@ internal sealed class Gate(Func<LocalNode?> self, Func<RequestDelegate?> managem
         var path = http.Request.Path;
         var certificate = http.Connection.ClientCertificate;
         // A node that was away too long asks for its standing with a certificate that counts no more.
-        if (path.StartsWithSegments(Joining) || path.StartsWithSegments(Authority) || (certificate is not null && path == Standing))
+        if (path.StartsWithSegments(Joining) || path.StartsWithSegments(Authority)
+            || (certificate is not null && (path == Standing || path == RecoveryState)))
         {
             await next(http);
         }

@@ -56,6 +56,9 @@ internal sealed class StoreCheck : ICheck
         var (quorum, advice) = (StoreQuorum.Of(view), VoterAdvice.NextStep(view, context.Time.GetUtcNow()));
         return quorum switch
         {
+            { Holds: false } when new VoterRoster(view).Leftovers.FirstOrDefault(one => !one.IsLearner) is { } left =>
+                context.Problem(
+                    Name, $"Quorum depends on the etcd member of node {left.Node}, which should not vote.", advice),
             { Holds: false } => context.Problem(Name, quorum.ToString(), advice),
             { Voters: 1 } => context.Warning(Name, "The cluster has one voter and stops if it fails.", advice),
             { IsBarely: true } => context.Warning(Name, quorum.ToString(), advice),

@@ -117,6 +117,9 @@ internal sealed class EtcdSupervisor(NodeIdentity identity, NodeKeys keys, strin
         await leash.StartAsync(new StartRequest { Unit = AsideUnit, Warrant = new Warrant(null, 0, default), Command = command, LogFile = Path.Combine(stateDirectory, "log", "etcd.log") }, cancellationToken);
     }
 
+    public async Task<bool> IsAsideRunningAsync(CancellationToken cancellationToken) =>
+        (await leash.GetStateAsync(cancellationToken)).Units.Any(unit => unit is { Unit: AsideUnit, ProcessId: not 0 });
+
     /// <summary>Stops the member aside.</summary>
     public Task StopAsideAsync() => leash.StopAsync(AsideUnit, 15, Grace, CancellationToken.None);
 

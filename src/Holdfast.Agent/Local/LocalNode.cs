@@ -20,14 +20,13 @@ internal sealed class LocalNode : IAsyncDisposable
 {
     private static readonly Uri OwnEndpoint = new(EtcdAddress.ClientUrl("127.0.0.1"));
     private readonly CancellationTokenSource _ending = new();
-    private readonly string _stateDirectory;
 
     /// <summary>Opens the store of this identity and follows it until disposed.</summary>
     public LocalNode(NodeIdentity identity, AgentOptions options)
     {
         Identity = identity;
         Name = new NodeName(identity.Node);
-        _stateDirectory = options.StateDirectory;
+        StateDirectory = options.StateDirectory;
         if (identity.Store == StoreKind.Etcd)
         {
             Keys = new NodeKeys(TrustFolder(options));
@@ -55,6 +54,12 @@ internal sealed class LocalNode : IAsyncDisposable
 
     public NodeIdentity Identity { get; private set; }
 
+    public string StateDirectory { get; }
+
+    /// <summary>Gets how this machine joins again, as a clause. Its old state may hold the only copy of something.</summary>
+    public string RejoinAdvice =>
+        $"stop Holdfast, move the contents of {StateDirectory} aside, start Holdfast and join this machine again";
+
     /// <summary>Gets this node's keys; null with the embedded store, which speaks to nobody.</summary>
     public NodeKeys? Keys { get; }
 
@@ -81,7 +86,7 @@ internal sealed class LocalNode : IAsyncDisposable
     public TimingProfile StoreProfile => TimingProfile.Find(Identity.Profile);
 
     /// <summary>Gets the key that secrets are sealed with, as this node has it: the cluster's, or of a cluster of one machine its own.</summary>
-    public byte[] SealingKey => Keys?.LoadClusterKey() ?? OwnKey.Of(_stateDirectory);
+    public byte[] SealingKey => Keys?.LoadClusterKey() ?? OwnKey.Of(StateDirectory);
 
     /// <summary>Gets the feed's loop; it ends only when this is disposed, or fails.</summary>
     public Task Following { get; }
@@ -108,7 +113,7 @@ internal sealed class LocalNode : IAsyncDisposable
         lock (_ending)
         {
             var next = change(Identity);
-            next.Save(_stateDirectory); // First: what is not in the file is found to differ again.
+            next.Save(StateDirectory); // First: what is not in the file is found to differ again.
             Identity = next;
             UseTiming(next.Profile);
         }

@@ -15,6 +15,13 @@ internal sealed class NodeCondition(LocalNode local)
     /// </summary>
     public string? LockedOut { get; set; }
 
+    /// <summary>Gets or sets that a node with quorum does not count this one as a member. It is only reported.</summary>
+    public string? Excluded
+    {
+        get => local.Feed.Trouble is null ? null : field;
+        set;
+    }
+
     /// <summary>Gets or sets why this voter's etcd member is not started.</summary>
     public string? CopyProblem { get; set; }
 
@@ -33,7 +40,7 @@ internal sealed class NodeCondition(LocalNode local)
     }
 
     /// <summary>Gets why this node has no etcd member to talk to.</summary>
-    public string? MemberWaits => LockedOut ?? Expired ?? ExpiredVoters ?? CopyProblem;
+    public string? MemberWaits => LockedOut ?? Excluded ?? Expired ?? ExpiredVoters ?? CopyProblem;
 
     /// <summary>Refuses requests until the next agent starts.</summary>
     public void Suspend(string reason) => Suspended = reason;
@@ -54,7 +61,8 @@ internal sealed class NodeCondition(LocalNode local)
                 ErrorKind.Conflict,
                 "node.left-behind",
                 left,
-                "If a recovery has replaced this node, power it off. Otherwise clear this machine's state directory and join it again: 'holdfast cluster token' on a node of the cluster, then 'holdfast node join' here."
+                $"If a recovery has replaced this node, power it off. Otherwise {local.RejoinAdvice}: "
+                    + "'holdfast cluster token' on a node of the cluster, then 'holdfast node join' here."
             );
         if ((local.Feed.Outgrown ?? (holdsLease ? null : AddressProblem)) is { } problem)
             throw new HoldfastException(problem.Kind, problem.Code, problem.Message, problem.Hint);

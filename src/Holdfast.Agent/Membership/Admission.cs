@@ -214,7 +214,8 @@ internal sealed class Admission(
             more = $" Remove it from these roles and jobs, or from their policies: {names}.{more}";
         if (voted)
             more = $" Voters: {string.Join(", ", new VoterRoster(view).Voters.Select(voter => voter.Name))}.{more}";
-        return $"Node {node} is evicted; its roles fail over when its lease expires.{more}";
+        var outcome = isUrgent ? "revoked" : "evicted";
+        return $"Node {node} is {outcome}; its roles fail over when its lease expires.{more}";
     }
 
     /// <summary>A new certificate for this node.</summary>

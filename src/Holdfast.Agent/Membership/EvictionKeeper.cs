@@ -31,7 +31,7 @@ internal sealed class EvictionKeeper(LocalNode local, LocalMember etcdMember, Ev
             var state = local.Feed.Current;
             // Whatever revokes a certificate writes its node's record too.
             var revision = state?.View.Nodes.Values.Select(node => node.Revision).DefaultIfEmpty().Max() ?? done;
-            if (revision == done || etcdMember.Supervisor is null || local is not { Keys: { } keys, EtcdOptions: { } options })
+            if (revision == done || !Follows(state) || local is not { Keys: { } keys, EtcdOptions: { } options })
             {
                 await local.Feed.WaitForNewsAsync(state, cancellationToken);
                 continue;
@@ -39,9 +39,11 @@ internal sealed class EvictionKeeper(LocalNode local, LocalMember etcdMember, Ev
 
             try
             {
-                if (await AreOutAsync(options, cancellationToken))
+                var votes = etcdMember.Supervisor is not null;
+                if (!votes || await AreOutAsync(options, cancellationToken))
                 {
-                    if (await local.Registry.FindAsync(RegistryKeys.Revoked, RegistryJson.Default.RevocationRecord, cancellationToken) is { } revoked && keys.InstallRevocations(revoked.Value.List)) await CutAsync(cancellationToken);
+                    if (await local.Registry.FindAsync(RegistryKeys.Revoked, RegistryJson.Default.RevocationRecord, cancellationToken) is { } revoked && keys.InstallRevocations(revoked.Value.List)
+                        && votes) await CutAsync(cancellationToken);
                     done = revision;
                     continue;
                 }
@@ -54,6 +56,12 @@ internal sealed class EvictionKeeper(LocalNode local, LocalMember etcdMember, Ev
             await time.PauseAsync(RetryPause, cancellationToken);
         }
     }
+
+    /// <summary>A member that does not vote keeps the list for a recovery from an older backup.</summary>
+    private bool Follows(FeedState? state) =>
+        etcdMember.Supervisor is not null
+        || (etcdMember.Launcher is not null
+            && state?.View.Nodes.GetValueOrDefault(local.Name).Value is { Intent: not NodeIntent.Evicted });
 
     /// <summary>
     /// etcd looks at the list at every handshake and never again: a connection that was open would go on for good. So all that other machines have open to this member's

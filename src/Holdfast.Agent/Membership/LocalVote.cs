@@ -149,7 +149,7 @@ internal sealed class LocalVote(
             return;
         }
 
-        // Only voters follow the revocations.
+        // The member must start with the present revocations.
         var json = RegistryJson.Default.RevocationRecord;
         if (await local.Registry.FindAsync(RegistryKeys.Revoked, json, cancellationToken) is { } revoked)
             local.Keys!.InstallRevocations(revoked.Value.List);

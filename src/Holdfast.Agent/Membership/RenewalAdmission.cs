@@ -94,7 +94,7 @@ internal sealed class RenewalAdmission(
                 ErrorKind.Invalid,
                 "certificate.unreadable",
                 "The certificate to renew cannot be read.",
-                "Evict the node, clear its state directory and join it again.",
+                "Evict the node, move the contents of its state directory aside and join it again.",
                 error
             );
         }

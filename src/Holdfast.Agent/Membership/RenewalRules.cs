@@ -63,7 +63,7 @@ internal static class RenewalRules
             ErrorKind.Forbidden,
             "certificate.revoked",
             $"The certificate of node {node} cannot be renewed: it is revoked or unknown to the cluster.",
-            $"If 'holdfast node list' on another node still shows {node}, evict it there. Then clear this machine's "
-                + "state directory and join it again."
+            $"If 'holdfast node list' on another node still shows {node}, evict it there. Then move this machine's "
+                + "state directory aside and join it again."
         );
 }

@@ -105,16 +105,24 @@ internal sealed class PeerClient : IPeers, IDisposable
     public static async Task<bool> SaysReplacedAsync(NodeKeys keys, string address, CancellationToken cancellationToken)
     {
         using var curious = new SocketsHttpHandler { UseProxy = false };
+        var showsSuccessor = false;
         AuthorityTrust.Judge(curious.SslOptions, (shown, _) =>
         {
             // Not by its validity: a CA that has expired here and was extended there has not been replaced.
             using var certificate = new X509Certificate2(shown);
-            return !keys.Authorities().Any(authority => ClusterAuthority.HasSigned(authority, certificate));
+            if (keys.Authorities().Any(authority => ClusterAuthority.HasSigned(authority, certificate))) return false;
+
+            // The others knew an expired CA by the fingerprint of its extension. A certificate begins with its CA.
+            var own = keys.Authority();
+            showsSuccessor = own.NotAfter.ToUniversalTime() < TimeProvider.System.GetUtcNow()
+                && certificate.Issuer == own.Subject && certificate.NotBefore > own.NotBefore;
+            return true;
         });
         using var http = new HttpClient(curious);
         try
         {
             using var answer = await http.GetAsync($"https://{address}/v1/peer/authority?fingerprint={ClusterAuthority.FingerprintOf(keys.Authority())}", cancellationToken);
+            if (showsSuccessor) return true;
             return !answer.IsSuccessStatusCode && (await ProblemAsync(answer, cancellationToken)).Code == JoinToken.AuthorityReplacedCode;
         }
         catch (Exception exception) when (exception is HttpRequestException or OperationCanceledException)

@@ -33,7 +33,7 @@ internal sealed record PeerPromoteRequest(string Node);
 /// <param name="Voters">The voters' addresses, for a member only; null from an earlier release.</param>
 internal sealed record PeerStanding(
     string ClusterId, int Generation, string? StoreId, bool Quorate, bool Member, long CopyMark = 0,
-    string[]? Voters = null);
+    string[]? Voters = null, bool Evicted = false);
 
 /// <summary>POST /v1/peer/rejoin: the node that asks has lost its copy of the store, and its member of etcd shall begin anew. Answered with what that member is started with.</summary>
 internal sealed record PeerRejoinResponse(string EtcdInitialCluster, string[] Voters);

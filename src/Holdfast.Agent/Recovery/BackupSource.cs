@@ -3,6 +3,8 @@ using System.Security.Cryptography;
 using Holdfast.Agent.Local;
 using Holdfast.Agent.Trust;
 using Holdfast.Cluster.Nodes;
+using Holdfast.Cluster.Planning;
+using Holdfast.Contracts.Formatting;
 using Holdfast.Store;
 using Holdfast.Store.Backup;
 using Holdfast.Store.Registry;
@@ -26,7 +28,17 @@ internal sealed class BackupSource
 
     public StoreView Records { get; }
 
+    public ClusterView View => field ??= ViewBuilder.From(Records);
+
+    public required RecoveryOrigin Origin { get; init; }
+
+    /// <summary>Gets the certificates that the backup lists as revoked.</summary>
+    public required string[] Revoked { get; init; }
+
+    /// <summary>Gets the key of the new store, with which <see cref="Records"/> are sealed.</summary>
     public byte[] ClusterKey { get; }
+
+    public string KeyHash => Convert.ToHexString(SHA256.HashData(ClusterKey));
 
     /// <summary>Gets the nodes to evict, by name, each with the token that its replacement joins with.</summary>
     public Dictionary<string, JoinToken> Replacements { get; private init; } = [];
@@ -70,8 +82,31 @@ internal sealed class BackupSource
                 backup.Records[RegistryKeys.AuthorityKey],
                 RegistryJson.Default.SealedSecret
             );
-            return new(records, clusterKey, keys, node, keys.OpenAuthority(clusterKey, secret))
+            var authority = keys.OpenAuthority(clusterKey, secret);
+            var revoked = backup.Records.TryGetValue(RegistryKeys.Revoked, out var list)
+                ? RegistryJson.Decode(list, RegistryJson.Default.RevocationRecord).Serials
+                : [];
+
+            // A revoked node may hold the older key. The backup's is the newer one only if this node has missed its
+            // rotation, which comes with a revocation: a machine that was restored from an older image, for example.
+            var isNewer =
+                backup.Records.ContainsKey(RegistryKeys.ClusterKey) && revoked.Except(keys.RevokedSerials()).Any();
+            var key = isNewer ? clusterKey : keys.LoadClusterKey();
+            return new(
+                key.SequenceEqual(clusterKey) ? records : Resealed(records, clusterKey, key),
+                key,
+                keys,
+                node,
+                authority
+            )
             {
+                Origin = new(
+                    $"the backup of {Phrases.Instant(backup.TakenAt)}",
+                    backup.Cluster.Generation,
+                    backup.StoreId,
+                    backup.Revision
+                ),
+                Revoked = revoked,
                 Replacements = replacements?.ToDictionary(pair => pair.Key, pair => JoinToken.Parse(pair.Value)) ?? [],
             };
         }
@@ -119,6 +154,38 @@ internal sealed class BackupSource
             certificate.ExportCertificatePem(),
             ClusterKey
         );
+    }
+
+    /// <summary>The agent adds an envelope for each member once the new store runs.</summary>
+    private static StoreView Resealed(StoreView backup, byte[] old, byte[] key)
+    {
+        var json = RegistryJson.Default;
+        var records = backup.Records.ToBuilder();
+        foreach (
+            var record in backup.Records.Values.Where(one =>
+                one.Key.StartsWith(RegistryKeys.Secrets, StringComparison.Ordinal)
+            )
+        )
+        {
+            var name = record.Key[RegistryKeys.Secrets.Length..];
+            var plain = NodeKeys.Open(old, RegistryJson.Decode(record.Value, json.SealedSecret), name);
+            records[record.Key] = new(record.Key, NodeKeys.SealedRecord(key, plain, name), 1);
+        }
+
+        var number = records.TryGetValue(RegistryKeys.ClusterKey, out var before)
+            ? RegistryJson.Decode(before.Value, json.ClusterKeyRecord).Number
+            : 0;
+        var rotated = new ClusterKeyRecord(
+            number + 1,
+            SHA256.HashData(key),
+            ImmutableSortedDictionary<string, SealedEnvelope>.Empty
+        );
+        records[RegistryKeys.ClusterKey] = new(
+            RegistryKeys.ClusterKey,
+            RegistryJson.Encode(rotated, json.ClusterKeyRecord),
+            1
+        );
+        return new(backup.StoreId, backup.Revision, records.ToImmutable());
     }
 
     private static NodeRecord JoinedSince(LocalNode local) =>

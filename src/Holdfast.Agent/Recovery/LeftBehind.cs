@@ -35,7 +35,8 @@ internal sealed partial class LeftBehind(LocalNode local, NodeCondition conditio
         var isSameMachine = Gate.NodeOf(state?.View, certificate)?.Value == asking;
         return new(local.Identity.ClusterId, generation, store, state is not null && local.Feed.Trouble is null,
             member && isSameMachine, mark ?? 0,
-            member && isSameMachine ? local.Identity.Voters : null);
+            member && isSameMachine ? local.Identity.Voters : null,
+            Evicted: !member && EntityName.IsValid(asking) && state?.View.Nodes.ContainsKey(new(asking)) == true);
     }
 
     /// <summary>Whether an answer shows that the cluster began anew without this node. The same store in a later generation does not: this node reads it too, only later.</summary>
@@ -79,7 +80,7 @@ internal sealed partial class LeftBehind(LocalNode local, NodeCondition conditio
 
     /// <summary>What to do about a voter that says that the cluster's authority was replaced without this node; null when none does.</summary>
     public string? Explain(string? replacedAt) => replacedAt is null ? null
-        : $"Cluster {local.Identity.ClusterName} replaced its certificate authority without node {local.Name}, according to {replacedAt}. This node is no longer a member: clear its state directory and join it again.";
+        : $"Cluster {local.Identity.ClusterName} replaced its certificate authority without node {local.Name}, according to {replacedAt}. This node is no longer a member: {local.RejoinAdvice}.";
 
     /// <summary>Asks once, also before a member of etcd is started: one that runs was asked before, and an agent that restarts has no time for it.</summary>
     /// <returns>What was answered.</returns>

@@ -111,7 +111,7 @@ internal sealed class OfflineRenewal(
             time,
             journal
         );
-        return await QuorumRecovery.ReadCopyAsync(reader, Path.Combine(_scratch, "store"), time, stop);
+        return await StoreCopy.ReadStoppedAsync(reader, Path.Combine(_scratch, "store"), time, stop);
     }
 
     private ClusterAuthority OpenAuthority(StoreView copy)

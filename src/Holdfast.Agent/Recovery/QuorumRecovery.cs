@@ -4,11 +4,12 @@ using Holdfast.Agent.Events;
 using Holdfast.Agent.Failsafe;
 using Holdfast.Agent.Leases;
 using Holdfast.Agent.Local;
-using Holdfast.Agent.Membership;
+using Holdfast.Agent.Peers;
 using Holdfast.Agent.Trust;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Leases;
 using Holdfast.Cluster.Nodes;
+using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Settings;
 using Holdfast.Leash.Protocol;
 using Holdfast.Store;
@@ -22,7 +23,10 @@ namespace Holdfast.Agent.Recovery;
 /// Lets the cluster go on when the majority of its voters is gone for good: this voter's copy of the store begins anew as another
 /// store, with this node as its only voter (leases rule 17; docs/design/recovery.md). Until the last step nothing of the old store is changed.
 /// </summary>
-internal sealed class QuorumRecovery(LocalNode local, LocalMember etcdMember, LeaseKeeper keeper, LeftBehind leftBehind, NodeProbe probe, AgentOptions options, ILeash leash, EventJournal journal, INodeClock clock, TimeProvider time)
+internal sealed class QuorumRecovery(
+    LocalNode local, LocalMember etcdMember, LeaseKeeper keeper, LeftBehind leftBehind, NodeProbe probe,
+    RecoverySurvey survey, StoreCopy copy,
+    AgentOptions options, ILeash leash, EventJournal journal, INodeClock clock, TimeProvider time)
 {
     /// <summary>How long the store must have been silent: an election, or a member that starts, must not look like the end.</summary>
     private static readonly TimeSpan SilentFor = TimeSpan.FromSeconds(5);
@@ -36,43 +40,124 @@ internal sealed class QuorumRecovery(LocalNode local, LocalMember etcdMember, Le
     public async Task<string> RecoverAsync(Func<string, Task> tell, CancellationToken cancellationToken, BackupSource? backup = null)
     {
         if (local is { Identity.Store: StoreKind.Postgres, Keys: { } trusted }) return await RecoverDatabaseAsync(new PostgresOptions { Address = PostgresAddress.Parse(trusted.LoadStoreAddress()) }, tell, cancellationToken);
-        var supervisor = backup is null ? etcdMember.Supervisor : etcdMember.Launcher;
-        if (supervisor is not { } etcd || local.Keys is not { } keys)
+        var etcd = RequireEtcd(backup);
+        survey.Announce(RecoveryPhase.Asking);
+        try
+        {
+            var peers = await RequireFirstAsync(backup?.View, RecoveryPhase.Asking, cancellationToken);
+            survey.Announce(RecoveryPhase.Running);
+            await RequireBestSourceAsync(backup, peers, cancellationToken);
+            await tell($"the store did not respond for {SilentFor.TotalSeconds:0} s");
+            await EndIncarnationAsync(cancellationToken);
+            await tell("confirmed that no resources are running on this node");
+            return await RebuildAsync(etcd, backup, peers, tell, cancellationToken);
+        }
+        catch
+        {
+            survey.Announce(RecoveryPhase.None);
+            throw;
+        }
+    }
+
+    /// <summary>Makes the checks of <see cref="RecoverAsync"/>, and says what it would do.</summary>
+    public async Task<string[]> PlanAsync(BackupSource? backup, CancellationToken cancellationToken)
+    {
+        if (local.Identity.Store == StoreKind.Postgres)
+        {
+            await RequireLostAsync(cancellationToken);
+            return [];
+        }
+
+        RequireEtcd(backup);
+        var peers = await RequireFirstAsync(backup?.View, RecoveryPhase.Asking, cancellationToken);
+        await RequireBestSourceAsync(backup, peers, cancellationToken);
+        var old = backup?.Records ?? await copy.ReadAsync(cancellationToken);
+        var roster = RosterOf(await RequireClusterAsync(old, cancellationToken), backup, peers);
+        List<string> plan = [$"Would use {backup?.Origin ?? OwnCopy(old.Revision)}."];
+        if (backup is not null && copy.Exists && local.Identity.StoreId == old.StoreId
+            && await copy.AskMemberAsync(cancellationToken) is { } revision && revision > old.Revision)
+            plan.Add($"This node's own copy is newer (revision {revision}). To use it, omit --from.");
+        if (roster.Lost.Count > 0)
+            plan.Add($"Voters that would be evicted: {string.Join(", ", roster.Lost.Select(node => node.Name))}.");
+        return [.. plan, .. roster.Notes(backup is not null)];
+    }
+
+    private EtcdSupervisor RequireEtcd(BackupSource? backup)
+    {
+        if ((backup is null ? etcdMember.Supervisor : etcdMember.Launcher) is not { } etcd)
             throw new HoldfastException(
                 ErrorKind.Conflict, "recover.no-member", $"Node {local.Name} has no copy of the store.",
                 $"Run this on a voter: {string.Join(", ", local.Identity.Voters)}."
                 + " If none is left, use 'holdfast cluster recover --from BACKUP' on a member.");
         if (etcdMember.Supervisor is null)
             EtcdPrerequisites.Require(local.Name.Value, EtcdPrerequisites.Find(local.Identity.Address));
-        await RequireLostAsync(cancellationToken, emptyIsLost: backup is not null);
-        await tell($"the store did not respond for {SilentFor.TotalSeconds:0} s");
-        await EndIncarnationAsync(cancellationToken);
-        await tell("confirmed that no resources are running on this node");
+        return etcd;
+    }
 
+    /// <returns>The nodes that answer.</returns>
+    private async Task<List<PeerRecoveryState>> RequireFirstAsync(
+        ClusterView? source, RecoveryPhase yieldsTo, CancellationToken cancellationToken)
+    {
+        var peers = await survey.AskAsync(source, cancellationToken);
+        RecoveryRules.RequireFirst(survey.Describe(), peers, yieldsTo);
+        return peers;
+    }
+
+    /// <summary>Refuses while the store works, or while a reachable node has something newer.</summary>
+    private async Task RequireBestSourceAsync(
+        BackupSource? backup, List<PeerRecoveryState> peers, CancellationToken cancellationToken)
+    {
+        await RequireLostAsync(cancellationToken, emptyIsLost: backup is not null);
+        if (await survey.AskCopiesAsync(peers, cancellationToken) is [_, ..] copies)
+        {
+            var origin = backup?.Origin ?? OwnCopy(await copy.FindRevisionAsync(cancellationToken) ?? 0);
+            RecoveryRules.RequireNewest(origin, copies);
+        }
+
+        if (backup is not null)
+            RecoveryRules.RequireCurrentKey(backup.KeyHash, [.. survey.Describe().Revoked, .. backup.Revoked], peers);
+    }
+
+    private RecoveryOrigin OwnCopy(long revision) =>
+        new("this node's copy of the store", local.Identity.Generation, local.Identity.StoreId, revision);
+
+    private async Task<ClusterView> RequireClusterAsync(StoreView old, CancellationToken cancellationToken)
+    {
+        var view = ViewBuilder.From(old);
+        if (view.Settings is null) throw new HoldfastException(ErrorKind.Unavailable, "recover.empty", "This node's copy of the store contains no cluster.", "Recover on another voter, or create a new cluster and restore a backup into it.");
+        if (local.Feed.Current is null) await SurvivorCheck.RequireNoneAsync(probe, view, cancellationToken); // Only now are the second addresses known.
+        return view;
+    }
+
+    private RecoveryRoster RosterOf(ClusterView source, BackupSource? backup, List<PeerRecoveryState> peers) => new(
+        source, local.Feed.Current?.View, survey.Describe(), peers,
+        node => local.Identity.Voters.Contains(node.Address) // The records may be older.
+            || backup?.Replacements.ContainsKey(node.Name.Value) == true);
+
+    private async Task<string> RebuildAsync(
+        EtcdSupervisor etcd, BackupSource? backup, List<PeerRecoveryState> peers, Func<string, Task> tell,
+        CancellationToken cancellationToken)
+    {
+        var keys = local.Keys!;
         await etcdMember.Turn.WaitAsync(cancellationToken); // Not given back when it succeeds: nobody may start a member of the old store any more.
         var ran = await etcd.IsRunningAsync(CancellationToken.None);
         await etcd.StopAsync(CancellationToken.None);
         var shutSince = clock.Now;
-        var copy = Path.Combine(options.StateDirectory, "recovery");
+        var scratch = Path.Combine(options.StateDirectory, "recovery");
         try
         {
-            var old = backup?.Records ?? await ReadCopyAsync(etcd, copy, time, cancellationToken);
-            var origin = backup is null ? "this node's copy of the store" : "a configuration backup";
-            var view = ViewBuilder.From(old);
-            var settings = view.Settings ?? throw new HoldfastException(ErrorKind.Unavailable, "recover.empty", "This node's copy of the store contains no cluster.", "Recover on another voter, or create a new cluster and restore a backup into it.");
-            await tell($"read {origin}, {old.Records.Count} records as of revision {old.Revision}");
-            if (local.Feed.Current is null) await SurvivorCheck.RequireNoneAsync(probe, view, cancellationToken); // Only now are the second addresses known.
+            var old = backup?.Records ?? await StoreCopy.ReadStoppedAsync(etcd, scratch, time, cancellationToken);
+            var origin = backup?.Origin ?? OwnCopy(old.Revision);
+            await tell($"read {origin.Name}, {old.Records.Count} records as of revision {old.Revision}");
+            var view = await RequireClusterAsync(old, cancellationToken);
 
-            var lost = view.Nodes.Values.Select(node => node.Value)
-                .Where(node => node.Voter || local.Identity.Voters.Contains(node.Address) // The records may be older.
-                    || backup?.Replacements.ContainsKey(node.Name.Value) == true)
-                .Where(node => node.Intent != NodeIntent.Evicted && node.Name != local.Name).ToList();
-            var generation = Generations.Fresh(Math.Max(settings.Generation, local.Identity.Generation), time.GetUtcNow());
+            var roster = RosterOf(view, backup, peers);
+            var generation = Generations.Fresh(Math.Max(view.Settings!.Generation, local.Identity.Generation), time.GetUtcNow());
             var renewal = backup?.Renew(time.GetUtcNow());
-            var revoked = Revoke(old, keys, backup?.ClusterKey ?? keys.LoadClusterKey(), [.. lost.SelectMany(node => node.Serials()), .. renewal?.FormerSerials ?? []]);
+            var revoked = Revoke(old, keys, backup?.ClusterKey ?? keys.LoadClusterKey(), [.. roster.Serials, .. renewal?.FormerSerials ?? []]);
             var rebirth = new StoreRebirth(local.Name, generation)
             {
-                Lost = [.. lost.Select(node => node.Name)],
+                Lost = [.. roster.Lost.Concat(roster.Removed).Select(node => node.Name)],
                 Replaced = ImmutableDictionary<string, ReadOnlyMemory<byte>>.Empty
                     .Add(RegistryKeys.Revoked, RegistryJson.Encode(revoked, RegistryJson.Default.RevocationRecord))
                     .AddRange(renewal?.Records ?? [AsVoter(view.Nodes[local.Name].Value)]),
@@ -80,13 +165,28 @@ internal sealed class QuorumRecovery(LocalNode local, LocalMember etcdMember, Le
 
             var identity = FreshEtcd.IdentityOf(local.Identity, generation);
             await new FreshEtcd(options, leash, journal, time).FillAsync(identity, keys, keeper.Profile, rebirth, old, cancellationToken,
-                beforeFilling: () => WaitOutLeasesAsync(old, shutSince, tell, cancellationToken));
+                beforeFilling: async () =>
+                {
+                    await WaitOutLeasesAsync(old, shutSince, tell, cancellationToken);
+
+                    // A node that had just recovered was restarting its agent when it was first asked.
+                    await RequireFirstAsync(view, RecoveryPhase.Running, cancellationToken);
+                });
             renewal?.Install(keys);
             keys.InstallRevocations(revoked.List);
             identity.Save(options.StateDirectory); // From here on this is the store.
-            journal.Add("cluster.recovered", $"The cluster was recovered from {origin}, in generation {generation}, without {Names(lost)}.");
-            var evicted = lost.Count == 0 ? "" : $"{Names(lost)} {(lost.Count == 1 ? "is" : "are")} evicted: clear their state directories and join them again. ";
-            return $"The cluster was recovered with {local.Name} as its only voter, in generation {generation}. {evicted}Roles that need manual fencing confirmation wait for 'holdfast node confirm-down'.";
+            var (lost, notes) = (RecoveryRoster.Names(roster.Lost), roster.Notes(backup is not null).ToList());
+            journal.Add("cluster.recovered", string.Join(' ',
+                [$"The cluster was recovered from {origin}, in generation {generation}, without {lost}.", .. notes]));
+            if (roster.Lost.Count > 0) notes.Insert(0, $"{lost} {(roster.Lost.Count == 1 ? "is" : "are")} evicted.");
+            if (roster.Lost.Count + roster.Unknown.Count > 0)
+                notes.Add($"Before a node joins again, move the contents of its {options.StateDirectory} aside.");
+            return string.Join(' ',
+            [
+                $"The cluster was recovered with {local.Name} as its only voter, in generation {generation},",
+                $"from {origin}.", .. notes,
+                "Roles that need manual fencing confirmation wait for 'holdfast node confirm-down'.",
+            ]);
         }
         catch
         {
@@ -97,7 +197,7 @@ internal sealed class QuorumRecovery(LocalNode local, LocalMember etcdMember, Le
         }
         finally
         {
-            if (Directory.Exists(copy)) Directory.Delete(copy, recursive: true);
+            if (Directory.Exists(scratch)) Directory.Delete(scratch, recursive: true);
         }
     }
 
@@ -173,42 +273,15 @@ internal sealed class QuorumRecovery(LocalNode local, LocalMember etcdMember, Le
         }
     }
 
-    /// <summary>Reads a stopped member's records from a copy of its data, which the caller deletes.</summary>
-    public static async Task<StoreView> ReadCopyAsync(
-        EtcdSupervisor etcd, string copy, TimeProvider time, CancellationToken cancellationToken)
-    {
-        if (Directory.Exists(copy)) Directory.Delete(copy, recursive: true);
-        Copy(etcd.DataDirectory, copy);
-        await etcd.StartAsideAsync(copy, alone: true, cancellationToken);
-        StoreView old;
-        await using (var store = new EtcdClusterStore(etcd.AsideOptions))
-        {
-            await ClusterFounding.WaitForStoreAsync(store, time, StartLimit, cancellationToken);
-            old = await store.ReadAsync("", cancellationToken);
-        }
-
-        await etcd.StopAsideAsync();
-        return old;
-    }
-
     private RevocationRecord Revoke(StoreView old, NodeKeys keys, byte[] clusterKey, IReadOnlyList<string> serials)
     {
         var before = old.Records.TryGetValue(RegistryKeys.Revoked, out var record) ? RegistryJson.Decode(record.Value, RegistryJson.Default.RevocationRecord) : null;
         var authority = keys.OpenAuthority(clusterKey, RegistryJson.Decode(old.Records[RegistryKeys.AuthorityKey].Value, RegistryJson.Default.SealedSecret));
-        return authority.Revoke(before, serials, time.GetUtcNow());
+        return authority.Revoke(before, serials.Except(before?.Serials ?? []), time.GetUtcNow());
     }
 
     // The copy may be from the moment in which this node gained or lost its vote.
     private static KeyValuePair<string, ReadOnlyMemory<byte>> AsVoter(NodeRecord node) => new(
         RegistryKeys.Node(node.Name),
         RegistryJson.Encode(node with { Voter = true, VoteOffer = null }, RegistryJson.Default.NodeRecord));
-
-    private static void Copy(string from, string to)
-    {
-        Directory.CreateDirectory(to, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
-        foreach (var folder in Directory.EnumerateDirectories(from)) Copy(folder, Path.Combine(to, Path.GetFileName(folder)));
-        foreach (var file in Directory.EnumerateFiles(from)) File.Copy(file, Path.Combine(to, Path.GetFileName(file)));
-    }
-
-    private static string Names(IReadOnlyCollection<NodeRecord> nodes) => nodes.Count == 0 ? "no other node" : string.Join(" and ", nodes.Select(node => node.Name));
 }

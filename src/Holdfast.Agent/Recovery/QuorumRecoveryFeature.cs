@@ -25,6 +25,7 @@ internal sealed class QuorumRecoveryFeature : IAgentFeature, IDisposable
     private readonly LocalMember _member;
     private readonly MemberRepair _repair;
     private readonly StoreSearch _search;
+    private readonly RecoverySurvey _survey;
     private readonly QuorumRecovery _recovery;
     private readonly StoreMove _move;
     private CancellationTokenSource? _starting;
@@ -60,12 +61,16 @@ internal sealed class QuorumRecoveryFeature : IAgentFeature, IDisposable
             membership.VoterChanges
         );
         _search = new StoreSearch(local, condition, node.Options, journal, time, _leftBehind);
+        var copy = new StoreCopy(local, etcd.Member, time);
+        _survey = new RecoverySurvey(local, condition, _search, copy);
         _recovery = new QuorumRecovery(
             local,
             etcd.Member,
             leases.Keeper,
             _leftBehind,
             membership.Probe,
+            _survey,
+            copy,
             node.Options,
             node.Leash,
             journal,
@@ -134,13 +139,34 @@ internal sealed class QuorumRecoveryFeature : IAgentFeature, IDisposable
         routes.Map(DisasterRecoveryApi.RestoreQuorum, (http, request) =>
             ExclusiveAsync(() => RecoverAsync(http, _ => Task.CompletedTask, request), http.RequestAborted)
         );
+        routes.Map(DisasterRecoveryApi.PlanQuorum, (http, request) =>
+            ExclusiveAsync(() => _recovery.PlanAsync(OpenBackup(request), http.RequestAborted), http.RequestAborted)
+        );
         routes.MapProgress(AgentApi.MoveStore, (http, request, report) =>
             ExclusiveAsync(() => MoveAsync(http, request, report), http.RequestAborted)
         );
         routes.MapPeer(
             "GET /v1/peer/standing",
             () => PeerJson.Default.PeerStanding,
-            http => Task.FromResult(_leftBehind.StandingOf(http.Query("node") ?? "", http.Connection.ClientCertificate))
+            http =>
+            {
+                _survey.Remember(http.Connection.RemoteIpAddress);
+                return Task.FromResult(
+                    _leftBehind.StandingOf(http.Query("node") ?? "", http.Connection.ClientCertificate)
+                );
+            }
+        );
+
+        // A node that has just recovered is suspended, and must still say so.
+        routes.Always.MapPeer(
+            "GET /v1/peer/recovery",
+            () => PeerRecoveryJson.Default.PeerRecoveryState,
+            http =>
+                _survey.AnswerAsync(
+                    http.Connection.ClientCertificate!.SerialNumber,
+                    http.Query("copy") == "true",
+                    http.RequestAborted
+                )
         );
     }
 
@@ -156,14 +182,16 @@ internal sealed class QuorumRecoveryFeature : IAgentFeature, IDisposable
         RestoreQuorumRequest? request = null
     )
     {
-        var source = request?.Backup is { } backup
-            ? BackupSource.Open(backup, request.ClusterKey, request.Replacements, _node.Local)
-            : null;
-        var result = await _recovery.RecoverAsync(report, http.RequestAborted, source);
+        var result = await _recovery.RecoverAsync(report, http.RequestAborted, OpenBackup(request));
         _node.Condition.Suspend("its agent restarts after the recovery");
         EndAfterResponse(http);
         return result;
     }
+
+    private BackupSource? OpenBackup(RestoreQuorumRequest? request) =>
+        request?.Backup is { } backup
+            ? BackupSource.Open(backup, request.ClusterKey, request.Replacements, _node.Local)
+            : null;
 
     private Task<string> MoveAsync(HttpContext http, MoveStoreRequest request, Func<string, Task> report)
     {
@@ -179,7 +207,7 @@ internal sealed class QuorumRecoveryFeature : IAgentFeature, IDisposable
             return Task.CompletedTask;
         });
 
-    private async Task<string> ExclusiveAsync(Func<Task<string>> change, CancellationToken cancellationToken)
+    private async Task<T> ExclusiveAsync<T>(Func<Task<T>> change, CancellationToken cancellationToken)
     {
         await _exclusive.WaitAsync(cancellationToken);
         try

@@ -31,10 +31,10 @@ internal sealed class StoreSearch(
     private int _next;
 
     /// <summary>Gets the addresses of the members and witnesses, as last known.</summary>
-    private string[] Peers
+    public string[] Peers
     {
         get => field ??= File.Exists(_path) && File.ReadAllLines(_path) is [Header, .. var known] ? known : [];
-        set;
+        private set;
     }
 
     /// <summary>Asks the nodes that do not vote, before a voter starts its member. It asks the voters itself.</summary>
@@ -109,9 +109,22 @@ internal sealed class StoreSearch(
                 continue;
             if (local.Identity.Voter && await leftBehind.LeaveIfShownAsync(address, standing, cancellationToken))
                 return;
+            if (standing.Quorate && standing.ClusterId == local.Identity.ClusterId)
+                condition.Excluded = ExplainExclusion(address, standing);
             if (local.Feed.Trouble is not null && Follow(address, standing))
                 return;
         }
+    }
+
+    private string? ExplainExclusion(string address, PeerStanding standing)
+    {
+        var known = local.Identity;
+        var cause =
+            standing.Evicted ? $"Node {local.Name} was evicted from cluster {known.ClusterName}"
+            : LeftBehind.Shows(standing, known.ClusterId, known.Generation, known.StoreId)
+                ? $"Cluster {known.ClusterName} was recovered without node {local.Name}"
+            : null;
+        return cause is null ? null : $"{cause}, according to {address}. To use it again, {local.RejoinAdvice}.";
     }
 
     private bool Follow(string address, PeerStanding standing)

@@ -71,7 +71,9 @@ internal sealed partial class StatusReport(
                 !quorate ? "no-quorum"
                 : voters.All(node => node.State == "up") && observed is not { Problems.IsEmpty: false } ? "ok"
                 : "degraded",
-            Quorum = local.EtcdOptions is null ? null : Quorum(view with { ObservedVoters = observed }, seen, quorate),
+            Quorum = local.EtcdOptions is null
+                ? null
+                : Quorum(view with { ObservedVoters = observed }, seen, quorate, nodes),
             Lease = leaseMode.Mode,
             Nodes = nodes,
             Roles = Roles(view, seen, databases),
@@ -132,9 +134,15 @@ internal sealed partial class StatusReport(
     public IReadOnlyList<RoleSummary> Roles(ClusterView view, Observations seen) =>
         Roles(view, seen, Databases(view, seen));
 
-    private static QuorumStatus Quorum(ClusterView view, Observations seen, bool quorate)
+    private static QuorumStatus Quorum(ClusterView view, Observations seen, bool quorate, IEnumerable<NodeStatus> nodes)
     {
-        var (quorum, roster) = (StoreQuorum.Of(view), new VoterRoster(view));
+        // A node is shown as down some seconds before its lease is ended.
+        var down = nodes.Where(node => node.State == "down").Select(node => new NodeName(node.Name));
+        var (quorum, roster) = (StoreQuorum.Of(view, [.. down]), new VoterRoster(view));
+
+        // The store works, so the member of a revoked node completes the majority.
+        if (!quorum.Holds && roster.Leftovers.Any(member => !member.IsLearner))
+            quorum = quorum with { Left = (quorum.Voters / 2) + 1 };
 
         // Without quorum, the leases in the view say nothing about who works.
         return new(
@@ -146,7 +154,7 @@ internal sealed partial class StatusReport(
             roster.Policy.ReplaceAfter.TotalSeconds,
             [.. roster.Spares(seen.Wall).Where(_ => quorate).Select(node => node.Name.Value)],
             [.. roster.Nodes.Select(VoterAdvice.ObstacleOf).OfType<string>()],
-            quorate && quorum.Spare == 0 ? VoterAdvice.NextStep(view, seen.Wall) : null
+            quorate && StoreQuorum.Of(view).Spare == 0 ? VoterAdvice.NextStep(view, seen.Wall) : null
         );
     }
 

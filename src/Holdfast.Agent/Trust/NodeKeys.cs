@@ -64,6 +64,10 @@ internal sealed class NodeKeys(string directory)
         return true;
     }
 
+    /// <summary>The serial numbers in this node's list of revoked certificates.</summary>
+    public List<string> RevokedSerials() =>
+        File.Exists(RevocationFile) ? RevocationList.SerialsOf(File.ReadAllText(RevocationFile)) : [];
+
     /// <summary>Stores where the shared database is.</summary>
     public void InstallStoreAddress(string address) => Write(StoreAddressFile, address);
 

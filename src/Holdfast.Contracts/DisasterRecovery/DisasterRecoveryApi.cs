@@ -33,6 +33,12 @@ public static class DisasterRecoveryApi
             HidesBody = true,
         };
 
+    public static Contract<RestoreQuorumRequest, string[]> PlanQuorum =>
+        new(Node, "POST /restore-quorum/plan", Reveals, [], "Checks a recovery of quorum, and lists its effects.")
+        {
+            IsAudited = false,
+        };
+
     public static Contract<InspectDiskRequest, DiskFacts> InspectDisk =>
         new(Node, "POST /nodes/{node}/inspect-disk", Reveals, [], "Reads the size and signature of a disk on a node.")
         {

@@ -29,11 +29,12 @@ internal static class RecoverCommand
                 var request = run.Get(from) is { } file ? new RestoreQuorumRequest(RestoreCommand.Read(file), RestoreCommand.KeyOf(run.Get(key)), ReadReplacements(run.Get(replacements))) : null;
                 if (run.IsDryRun)
                 {
-                    DryRun.Show(run, await ClusterPreviews.RecoverAsync(run.Agent, run.Get(from), cancellationToken));
+                    DryRun.Show(
+                        run, await ClusterPreviews.RecoverAsync(run.Agent, run.Get(from), request, cancellationToken));
                     return;
                 }
 
-                Confirmation.Ask(run, yes, "All other voters will be evicted. They must stay powered off until their state directories are cleared, or they could form a second cluster (split brain). Are they powered off?");
+                Confirmation.Ask(run, yes, "All other voters will be evicted. They must stay powered off until their state directories are moved aside, or they could form a second cluster (split brain). Are they powered off?");
                 if (request is not null)
                 {
                     run.Agent.AnswerLimit = NodeApiClient.QuorumRecoveryLimit;

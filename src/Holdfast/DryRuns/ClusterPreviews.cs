@@ -2,6 +2,7 @@ using Holdfast.Cli.CommandLine;
 using Holdfast.Cluster.Planning;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Client;
+using Holdfast.Contracts.DisasterRecovery;
 using Holdfast.Contracts.Formatting;
 using Holdfast.Contracts.Keys;
 using Holdfast.Contracts.Nodes;
@@ -48,7 +49,12 @@ internal static class ClusterPreviews
         ];
     }
 
-    public static async Task<string[]> RecoverAsync(NodeApiClient agent, string? backup, CancellationToken stop)
+    public static async Task<string[]> RecoverAsync(
+        NodeApiClient agent,
+        string? backup,
+        RestoreQuorumRequest? request,
+        CancellationToken stop
+    )
     {
         var self = await agent.CallAsync(AgentApi.Get, stop);
         if (self.Cluster is null)
@@ -65,6 +71,16 @@ internal static class ClusterPreviews
             $"Node {self.Node} reports {self.State}: {self.Reason}",
             $"Would stop its resources, and rebuild the store of cluster {self.Cluster} from {backup ?? "the surviving copy"}.",
         ];
+        try
+        {
+            agent.AnswerLimit = NodeApiClient.QuorumRecoveryLimit;
+            return [.. effects, .. await agent.CallAsync(DisasterRecoveryApi.PlanQuorum, request ?? new(), stop)];
+        }
+        catch (HoldfastException error) when (error.Code == "agent.too-old")
+        {
+            effects = [.. effects, "The agent runs an earlier release, so the other nodes were not asked."];
+        }
+
         try
         {
             var others = (await agent.CallAsync(NodesApi.List, stop)).Where(node =>

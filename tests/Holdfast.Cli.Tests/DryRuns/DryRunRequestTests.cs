@@ -31,7 +31,7 @@ public sealed class DryRunRequestTests
         var ran = await agent.RunAsync([.. line.Split(' '), "--dry-run", "--yes"]);
 
         Assert.Contains(expected, ran.Out + ran.Error, StringComparison.Ordinal);
-        Assert.All(agent.Asked, request => Assert.StartsWith("GET ", request, StringComparison.Ordinal));
+        Assert.All(agent.Asked, request => Assert.Matches("^(GET|POST /v1/restore-quorum/plan) ", request));
     }
 
     private static string Node(string name, string state) =>

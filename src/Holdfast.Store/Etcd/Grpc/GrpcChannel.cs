@@ -108,7 +108,7 @@ internal sealed class GrpcChannel : IDisposable
 
         // All that .NET reports when etcd wants a client certificate and gets none, or one that it does not accept.
         HttpRequestException { InnerException: IOException inner } when address.Scheme == Uri.UriSchemeHttps =>
-            $"{inner.Message} If this persists, etcd is rejecting the client certificate.",
+            $"{inner.Message} If this persists, etcd is rejecting the client certificate",
         HttpRequestException { InnerException: { } inner } => $"{e.Message} {inner.Message}",
         _ => e.Message,
     };
