@@ -56,7 +56,7 @@ internal sealed class LocalNode : IAsyncDisposable
 
     public string StateDirectory { get; }
 
-    /// <summary>Gets how this machine joins again, as a clause. Its old state may hold the only copy of something.</summary>
+    /// <summary>Gets how this machine joins again, as a clause. Its old state may still be needed.</summary>
     public string RejoinAdvice =>
         $"stop Holdfast, move the contents of {StateDirectory} aside, start Holdfast and join this machine again";
 

@@ -15,7 +15,7 @@ internal sealed class NodeCondition(LocalNode local)
     /// </summary>
     public string? LockedOut { get; set; }
 
-    /// <summary>Gets or sets that a node with quorum does not count this one as a member. It is only reported.</summary>
+    /// <summary>Gets or sets that a node with quorum does not count this one as a member.</summary>
     public string? Excluded
     {
         get => local.Feed.Trouble is null ? null : field;

@@ -52,8 +52,8 @@ internal static class RenewalRules
                 ErrorKind.Forbidden,
                 "certificate.other-key",
                 $"This machine does not have the key of node {node}.",
-                "Use a token of this machine's own cluster. If another machine has taken its name, clear this "
-                    + "machine's state directory and join it under a new name."
+                "Use a token of this machine's own cluster. If another machine has taken its name, move this "
+                    + "machine's state directory aside and join it under a new name."
             );
         return isListed || known.Serials().Contains(expired.SerialNumber) ? known : throw Revoked(node);
     }

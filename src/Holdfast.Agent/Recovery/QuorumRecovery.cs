@@ -152,9 +152,11 @@ internal sealed class QuorumRecovery(
             var view = await RequireClusterAsync(old, cancellationToken);
 
             var roster = RosterOf(view, backup, peers);
-            var generation = Generations.Fresh(Math.Max(view.Settings!.Generation, local.Identity.Generation), time.GetUtcNow());
+            var generation = Generations.Fresh(
+                Math.Max(view.Settings!.Generation, local.Identity.Generation), time.GetUtcNow());
             var renewal = backup?.Renew(time.GetUtcNow());
-            var revoked = Revoke(old, keys, backup?.ClusterKey ?? keys.LoadClusterKey(), [.. roster.Serials, .. renewal?.FormerSerials ?? []]);
+            var revoked = Revoke(old, keys, backup?.ClusterKey ?? keys.LoadClusterKey(),
+                [.. roster.Serials, .. renewal?.FormerSerials ?? []]);
             var rebirth = new StoreRebirth(local.Name, generation)
             {
                 Lost = [.. roster.Lost.Concat(roster.Removed).Select(node => node.Name)],

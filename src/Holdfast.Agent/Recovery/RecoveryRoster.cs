@@ -4,7 +4,7 @@ using Holdfast.Cluster.Planning;
 
 namespace Holdfast.Agent.Recovery;
 
-/// <summary>What a recovery makes of the other nodes. Its records may be older than what the survivors know. Pure.</summary>
+/// <summary>What a recovery makes of the other nodes. The survivors may know more than its records. Pure.</summary>
 internal sealed class RecoveryRoster
 {
     /// <param name="source">The records that the new store is filled from.</param>
@@ -85,6 +85,6 @@ internal sealed class RecoveryRoster
             yield return $"Joined after {origin} was saved, and must join again: {string.Join(", ", Unknown)}.";
         if (fromBackup && Kept.Count > 0)
             yield return $"Admitted by the backup: {Names(Kept)}. "
-                + "If you have evicted or revoked any of these since, keep it off and do that again after the recovery.";
+                + "If you have evicted or revoked any of these since, keep it off and repeat that after the recovery.";
     }
 }

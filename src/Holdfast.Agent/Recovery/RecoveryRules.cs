@@ -72,7 +72,7 @@ internal static class RecoveryRules
             );
     }
 
-    /// <summary>The key is rotated in the commit that revokes a node, so the later revocation marks the later key.</summary>
+    /// <summary>A rotation comes with a revocation, so the later revocation marks the later key.</summary>
     /// <param name="revoked">What this node and the backup know to be revoked.</param>
     /// <exception cref="HoldfastException">Code <c>recover.newer-key</c>.</exception>
     public static void RequireCurrentKey(

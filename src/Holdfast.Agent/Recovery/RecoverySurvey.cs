@@ -18,7 +18,7 @@ internal sealed class RecoverySurvey(LocalNode local, NodeCondition condition, S
     private readonly ConcurrentDictionary<string, bool> _callers = new();
     private volatile RecoveryPhase _phase;
 
-    /// <summary>Tells the others of a recovery here. It comes before asking them, so one of two sees the other.</summary>
+    /// <summary>Announces a recovery here. It comes before the survey, so one of two sees the other.</summary>
     public void Announce(RecoveryPhase phase) => _phase = phase;
 
     /// <summary>Remembers a node that has called. It may have joined while this one was away.</summary>
@@ -63,7 +63,7 @@ internal sealed class RecoverySurvey(LocalNode local, NodeCondition condition, S
         return own.Revoked.Contains(serial) ? own : own with { Revision = await copy.FindRevisionAsync(stop) };
     }
 
-    /// <summary>Asks every node that this one knows of, and those that they know of. Revoked ones are ignored.</summary>
+    /// <summary>Asks the nodes that this one knows of, and those that they know of, except revoked ones.</summary>
     /// <param name="source">The records to recover from, if they have been read.</param>
     public async Task<List<PeerRecoveryState>> AskAsync(ClusterView? source, CancellationToken stop)
     {
