@@ -21,15 +21,16 @@ internal static class RecoveryRules
     )
     {
         if (peers.FirstOrDefault(peer => peer.Phase >= yieldsTo || IsSuccessor(peer)) is { } first)
+        {
+            var state = IsSuccessor(first) ? "belongs to the recovered cluster" : "is already recovering the cluster";
             throw new HoldfastException(
                 ErrorKind.Conflict,
                 "recover.elsewhere",
-                IsSuccessor(first)
-                    ? $"The cluster has already been recovered: node {first.Node} is at generation {first.Generation}."
-                    : $"Node {first.Node} is already recovering the cluster.",
-                "A second recovery would create a second cluster. "
-                    + $"Run 'holdfast cluster status' on {first.Node}, and recover only there if it is still needed."
+                $"Node {first.Node} {state}. A second recovery would create a second cluster.",
+                $"Run 'holdfast cluster status' on {first.Node}, and recover only there if it is still needed."
             );
+        }
+
         if (peers.FirstOrDefault(peer => peer.Revoked.Contains(own.Serial)) is { } knowing)
             throw new HoldfastException(
                 ErrorKind.Conflict,
