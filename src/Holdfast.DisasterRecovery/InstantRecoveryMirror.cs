@@ -31,6 +31,14 @@ internal sealed class InstantRecoveryMirror(DisasterRecoveryContext context, str
     public Task EndAsync(bool cancel, CancellationToken cancellationToken) =>
         Agent.CallAsync(RecoveryApi.FinishMirror.At(recovery), new(Cancel: cancel), cancellationToken);
 
+    /// <summary>Ends any mirror, and closes the problem of one that has failed.</summary>
+    public async Task CancelAsync(CancellationToken cancellationToken)
+    {
+        var info = await ReadAsync(cancellationToken);
+        if (info.HasMirror() || info.Status?.Problems.Any(problem => problem.Code == "mirror.failed") == true)
+            await EndAsync(cancel: true, cancellationToken);
+    }
+
     /// <summary>Returns when the mirror is in step. It starts one if there is none, as after a restart.</summary>
     public async Task CopyAsync(string device, Action? beforeStart, CancellationToken cancellationToken)
     {

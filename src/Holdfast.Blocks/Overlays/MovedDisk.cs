@@ -14,6 +14,21 @@ public sealed class MovedDisk(string stateDirectory, int disk)
     /// <summary>Gets when the overlay was last written; null if the disk has not moved.</summary>
     public DateTimeOffset? OverlayTime => File.Exists(_files.Moved) ? File.GetLastWriteTimeUtc(_files.Overlay) : null;
 
+    /// <summary>Throws unless the target is still there, and has never failed. The recovery must be stopped.</summary>
+    /// <exception cref="HoldfastException"><c>mirror.*</c>.</exception>
+    public void RequireSoundTarget()
+    {
+        if (OverlayFiles.Read(_files.Moved) is not { } record)
+            return;
+        if (File.Exists(_files.TargetFailed))
+            throw new HoldfastException(
+                ErrorKind.Conflict,
+                OverlayDisk.MirrorFailedCode,
+                $"{record.Target} had an I/O error after the switch."
+            );
+        MirrorTarget.OpenMoved(record, length: 0).Dispose();
+    }
+
     /// <summary>Records that the target has been written.</summary>
     public void OutdateOverlay() => _files.Remove(_files.Unchanged);
 
@@ -26,6 +41,7 @@ public sealed class MovedDisk(string stateDirectory, int disk)
         using var locked = StateDirectory.Lock(stateDirectory);
         File.Delete(_files.Moved);
         File.Delete(_files.Unchanged);
+        File.Delete(_files.TargetFailed);
         DurableFolder.Sync(_files.Directory);
     }
 }

@@ -146,6 +146,7 @@ public sealed partial class OverlayDisk : IBlockDevice
         }
         catch (BlockDeviceException error) when (!Failure.IsCompleted)
         {
+            NoteTargetFailure();
             _problems.Report(
                 new(
                     ErrorKind.Unavailable,
@@ -189,14 +190,31 @@ public sealed partial class OverlayDisk : IBlockDevice
         {
             await request;
         }
-        catch (BlockDeviceException error) when (error.Errno == Errno.NoSpace)
+        catch (BlockDeviceException error)
         {
-            _space.ReportFull(StoragePath);
+            if (error.Errno == Errno.NoSpace)
+                _space.ReportFull(StoragePath);
+            else
+                NoteTargetFailure();
             throw;
         }
         finally
         {
             _gate.Exit();
+        }
+    }
+
+    // A failback must not delete the overlay in favour of such a target.
+    private void NoteTargetFailure()
+    {
+        try
+        {
+            if (!HasOverlay && !File.Exists(_files.TargetFailed))
+                File.WriteAllBytes(_files.TargetFailed, []);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            // The request's own error is the one to report.
         }
     }
 

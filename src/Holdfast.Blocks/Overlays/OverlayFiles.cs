@@ -51,6 +51,9 @@ public sealed record OverlayFiles(string Directory, int Disk)
     /// <summary>Gets the marker that nothing was written since the disk moved.</summary>
     internal string Unchanged => Named("unchanged");
 
+    /// <summary>Gets the marker that a request has failed on the target since the disk moved.</summary>
+    internal string TargetFailed => Named("target-failed");
+
     internal string BackupScratch => Named("backup.qcow2");
 
     internal string LastBackup => Named("backup.json");

@@ -4,6 +4,8 @@ using Holdfast.Contracts;
 using Holdfast.Contracts.Client;
 using Holdfast.Contracts.Formatting;
 using Holdfast.Contracts.Nodes;
+using Holdfast.Linux.Mounts;
+using Holdfast.Protection.Patterns;
 
 namespace Holdfast.DisasterRecovery.Appliances;
 
@@ -70,6 +72,18 @@ internal sealed record Appliance(string Node, string Address, int Port, string D
             "This machine is not an appliance, or its agent is not running.",
             "Run the command on the appliance, or set one up outside the cluster with 'holdfast appliance init'."
         );
+
+    /// <summary>Refuses a failback's target among the appliance's own files, which it uses or deletes.</summary>
+    /// <exception cref="HoldfastException"><c>recover.option</c>.</exception>
+    public void RequireOutside(string target)
+    {
+        var path = Path.IsPathRooted(target) ? MountTable.RealPath(target) : target;
+        foreach (var own in (string[])[Guests, Volumes, Drills, Vaults, Secrets])
+        {
+            if (PathParts.IsIn(path, MountTable.RealPath(own)))
+                throw ScenarioErrors.InvalidOption("to", $"{target} is in {own}, which the appliance manages.");
+        }
+    }
 
     public string VaultOf(string cluster) => Path.Join(Vaults, cluster);
 

@@ -129,7 +129,8 @@ internal static class GuestPlanner
         if (lost.HasGuest)
         {
             var recovery = Guest.RecoveryOf(Guest.NameOf(facts.Cluster.Id, name));
-            yield return $"This appliance already has a virtual machine of node {name}. Start its role, or delete it "
+            yield return $"This appliance already has a virtual machine of node {name}. If its role is stopped, "
+                + "start it. To go back to a backup, delete it "
                 + $"with its changes: holdfast recovery discard {recovery}.";
         }
         else if (lost.Presence != Presence.Silent)

@@ -1,3 +1,4 @@
+using Holdfast.Agent.Resources.Disks;
 using Holdfast.Blocks.Overlays;
 using Holdfast.Blocks.VirtualMachines;
 using Holdfast.Contracts;
@@ -16,6 +17,8 @@ internal sealed class NodeFailbackSteps(NodeFailback failback)
     private string Name => failback.Target.Name;
 
     private bool HasMoved => OverlayFiles.HasMoved(failback.Target.StateDirectory, disk: 0);
+
+    private MovedDisk Moved => new(failback.Target.StateDirectory, disk: 0);
 
     /// <summary>Gathers the facts for <see cref="NodeFailbackPlanner"/>.</summary>
     public static async Task<RecoveryPlan> PlanAsync(
@@ -36,6 +39,7 @@ internal sealed class NodeFailbackSteps(NodeFailback failback)
             throw ScenarioErrors.InvalidOption("chap-user", "needs chap-secret-file, and the other way round.");
 
         var appliance = await context.RequireApplianceAsync(cancellationToken);
+        appliance.RequireOutside(to);
         var layout = (await context.RequireManifestAsync(cancellationToken)).Layout;
         var name = Guest.NameOf(layout.Id, node);
         var directory = Path.Join(appliance.Guests, name);
@@ -81,12 +85,28 @@ internal sealed class NodeFailbackSteps(NodeFailback failback)
 
     public async Task<string> CancelAsync(DisasterRecoveryContext context, CancellationToken cancellationToken)
     {
+        var roles = new ClusterRoles(InstantRecoveryMirror.AgentOf(context), context);
+        if (HasMoved && !await roles.IsRunningAsync(Name, cancellationToken))
+        {
+            await roles.StopAsync([Name], cancellationToken);
+            if (await WhyUnusableAsync(context, cancellationToken) is { } cause)
+            {
+                Moved.ReturnToOverlay();
+                await roles.StartAsync([Name], cancellationToken);
+                await new RepairedDisk(failback.Target, context.Time).DetachOrWarnAsync(
+                    context.Warn,
+                    cancellationToken
+                );
+                return $"{cause} Node {failback.Node} runs on the appliance again, without what it wrote after the "
+                    + $"switch. Do not boot a machine from {failback.Target.Location}.";
+            }
+        }
+
         if (HasMoved)
             return $"Node {failback.Node} has moved to {failback.Target.Location}. Before you boot a machine from it, run 'holdfast recovery discard {Guest.RecoveryOf(Name)}'.";
         if (!GuestHost.HasState(failback.Directory))
             return $"Boot the repaired machine from {failback.Target.Location}.";
-        if ((await MirrorOf(context).ReadAsync(cancellationToken)).HasMirror())
-            await MirrorOf(context).EndAsync(cancel: true, cancellationToken);
+        await MirrorOf(context).CancelAsync(cancellationToken);
         await new RepairedDisk(failback.Target, context.Time).DetachOrWarnAsync(context.Warn, cancellationToken);
         return $"Node {failback.Node} stays on the appliance, and {failback.Target.Location} is not a usable copy.";
     }
@@ -155,8 +175,34 @@ internal sealed class NodeFailbackSteps(NodeFailback failback)
         RequireCleanShutdown();
     }
 
+    /// <summary>Checks that the disk that was written is the one in the plan, and can be read.</summary>
+    internal async Task<string?> WhyUnusableAsync(DisasterRecoveryContext context, CancellationToken cancellationToken)
+    {
+        try
+        {
+            Moved.RequireSoundTarget();
+            var target = new RepairedDisk(failback.Target, context.Time);
+            DiskInspector.DropCache(target.Session ?? failback.Target.Location);
+            var disk = await target.AttachAsync(cancellationToken);
+            return disk.ReadError is { } error ? $"{failback.Target.Location} has an {error}."
+                : disk.Content is null ? $"{failback.Target.Location} does not hold the node's partitions."
+                : null;
+        }
+        catch (HoldfastException error)
+        {
+            return error.Message;
+        }
+    }
+
     private async Task CleanUpAsync(DisasterRecoveryContext context, CancellationToken cancellationToken)
     {
+        if (HasMoved && await WhyUnusableAsync(context, cancellationToken) is { } cause)
+            throw new HoldfastException(
+                ErrorKind.Conflict,
+                "recover.target-refused",
+                $"{cause} The appliance keeps its copy of node {failback.Node}.",
+                "A cancel starts the node on that copy, which lacks what it wrote after the switch."
+            );
         var agent = InstantRecoveryMirror.AgentOf(context);
         if ((await agent.CallAsync(RoleApi.List, cancellationToken)).Any(role => role.Name == Name))
             await agent.CallAsync(

@@ -44,7 +44,7 @@ internal static class NodesPlanner
                 .. surviving
                     .Intersect(evicted)
                     .Select(node =>
-                        $"Node {node.Name} still runs. Afterwards, clear its state directory and join it again."
+                        $"Node {node.Name} still runs. Afterwards, move its state directory aside and join it again."
                     ),
             ],
             Blockers =

@@ -95,6 +95,11 @@ internal sealed class NodesScenario : IDisasterScenario
         {
             context.Say("  The cluster has quorum.");
         }
+        catch (HoldfastException error) when (error.Code == "recover.newer-copy")
+        {
+            const string Hint = "Cancel this recovery, run 'holdfast cluster recover' on that node, and start again.";
+            throw new HoldfastException(error.Kind, error.Code, error.Message, Hint, error);
+        }
         catch (HoldfastException error) when (error.Kind is ErrorKind.Unavailable or ErrorKind.Forbidden)
         {
             throw new HoldfastException(

@@ -75,8 +75,7 @@ internal sealed class FailbackReversal(
                 + "change that disk, and repeat the failback to it.";
         }
 
-        if ((await target.Mirror.ReadAsync(stop)).HasMirror())
-            await target.Mirror.EndAsync(cancel: true, stop);
+        await target.Mirror.CancelAsync(stop);
         await target.ResumeBackupsAsync(stop);
         _unused.Add(one);
         return $"The appliance serves {id} with every write, and {one.Target} is not a usable copy.";

@@ -95,6 +95,7 @@ internal sealed class FailbackScenario : IDisasterScenario
         {
             var (standIn, owners) = served[id];
             var failback = Read(standIn, targets.GetValueOrDefault(id), devices.GetValueOrDefault(id), options);
+            appliance.RequireOutside(failback.Target);
             var survey = new FailbackSurvey(context, cluster, layout, owners);
             volumes.Add(await survey.InspectAsync(failback, devices.ContainsKey(id), cancellationToken));
         }

@@ -61,7 +61,8 @@ public static class MountTable
 
     private static bool IsReadOnly(string options) => options.Split(',').Contains("ro");
 
-    internal static unsafe string RealPath(string path)
+    /// <summary>Follows symbolic links, if the path exists.</summary>
+    public static unsafe string RealPath(string path)
     {
         var resolved = stackalloc byte[4096]; // PATH_MAX
         return LibC.realpath(path, resolved) != 0

@@ -165,7 +165,10 @@ internal sealed class RecoveryDisks : IAsyncDisposable
         var backup = new OverlayBackup(vault, _session.Context.Time);
         var (snapshot, result) = await backup.RunAsync(disk, _session.Snapshots[number], chain, cancellationToken);
         var meaning =
-            StandIn is null ? "It is now the vault's latest snapshot."
+            _session.Snapshots[number].Facts.IsMachine
+                ? "It is an image, so the recoveries of a node do not choose it. They need a machine backup from "
+                    + "inside the guest."
+            : StandIn is null ? "It is now the vault's latest snapshot."
             : continues ? $"It is now the newest backup of {StandIn.Volume.Id}."
             : $"No node uses the disk, so recoveries of {StandIn.Volume.Id} do not choose this snapshot. If it has the "
                 + "volume's current data, repeat the command with --continue-chain.";

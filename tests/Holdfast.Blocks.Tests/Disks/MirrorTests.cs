@@ -1,3 +1,4 @@
+using Holdfast.Blocks.Devices;
 using Holdfast.Blocks.Overlays;
 using Holdfast.Blocks.Tests.Support;
 using Holdfast.Protection.Images;
@@ -170,6 +171,9 @@ public sealed class MirrorTests
         }
 
         Assert.Equal(!writes, moved.IsOverlayCurrent);
+        moved.RequireSoundTarget();
+        File.Delete(world.Space["target"]);
+        Assert.Equal("mirror.target-unusable", Assert.Throws<HoldfastException>(moved.RequireSoundTarget).Code);
         moved.ReturnToOverlay();
         await using var returned = await OpenAsync();
         Assert.True(returned.HasOverlay);
@@ -184,6 +188,33 @@ public sealed class MirrorTests
                 TimeProvider.System,
                 default
             );
+    }
+
+    [Fact]
+    public async Task A_request_that_fails_after_the_move_is_held_against_the_target()
+    {
+        await using var world = await CreateAsync();
+        var files = new OverlayFiles(Directory.CreateDirectory(world.Space["state/recovery-data"]).FullName, 0);
+        await using (
+            var disk = await OverlayDisk.OpenAsync(
+                world.Vault,
+                world.Snapshot,
+                files,
+                world.Problems,
+                TimeProvider.System,
+                default
+            )
+        )
+        {
+            await disk.StartMirrorAsync(world.Space["target"], overwrite: false, default);
+            await ReadyAsync(disk);
+            await disk.FinishMirrorAsync(default);
+            await KillDaemonAsync(disk);
+            await Assert.ThrowsAsync<BlockDeviceException>(() => world.WriteAsync(disk, 0, 512, 1));
+        }
+
+        var refusal = Assert.Throws<HoldfastException>(new MovedDisk(world.Space["state"], 0).RequireSoundTarget);
+        Assert.Equal("mirror.failed", refusal.Code);
     }
 
     [RootFact, Slow]

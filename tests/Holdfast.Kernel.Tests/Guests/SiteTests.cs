@@ -43,6 +43,10 @@ public sealed class SiteTests(ITestOutputHelper log)
         Assert.Equal("", await RunAsync(["--containers", "lose_node_of_stopped_cluster"]));
 
     [RootFact]
+    public async Task A_node_whose_new_disk_is_lost_after_the_switch_returns_to_the_appliance() =>
+        Assert.Equal("", await RunAsync(["--containers", "lose_node", "lose_failback_target"]));
+
+    [RootFact]
     public async Task A_recovered_node_boots_as_a_guest_and_mounts_its_volume_from_the_appliance() =>
         Assert.Equal("", await RunAsync(["--containers", "recover_as_guest"]));
 

@@ -149,6 +149,21 @@ lose_node_of_stopped_cluster() {
   check_service backed-up,later
 }
 
+# The target disappears while the node shuts down.
+lose_failback_target() {
+  local target=$SITE/vanishing.raw
+  say "Node b moves to a disk that is lost after the switch…"
+  truncate -s 3G "$target"
+  (
+    until compgen -G "$SITE/appliance/nodes/node-b-*/state/recovery-data/*.moved.json" >/dev/null; do sleep 0.02; done
+    rm "$target"
+  ) &
+  refused 'The appliance keeps its copy' recover failback --node b --to "$target" --yes
+  recover cancel --yes
+  eventually is_up b
+  check_service backed-up,later
+}
+
 # The repaired machine is a guest again, on a disk that the failback has written.
 fail_back_node() {
   local failback written
@@ -156,6 +171,7 @@ fail_back_node() {
   truncate -s 1G "$SITE/repaired.raw"
   refused 'too small' recover failback --node b --to "$SITE/repaired.raw" --yes
   truncate -s 3G "$SITE/repaired.raw"
+  refused 'the appliance manages' recover failback --node b --to "$(echo "$SITE"/appliance/nodes/node-b-*)/new.raw" --yes
   recover failback --node b --to "$SITE/repaired.raw" --yes &
   failback=$!
   while kill -0 $failback 2>/dev/null; do
