@@ -42,8 +42,10 @@ internal sealed class EvictionKeeper(LocalNode local, LocalMember etcdMember, Ev
                 var votes = etcdMember.Supervisor is not null;
                 if (!votes || await AreOutAsync(options, cancellationToken))
                 {
-                    if (await local.Registry.FindAsync(RegistryKeys.Revoked, RegistryJson.Default.RevocationRecord, cancellationToken) is { } revoked && keys.InstallRevocations(revoked.Value.List)
-                        && votes) await CutAsync(cancellationToken);
+                    var revoked = await local.Registry.FindAsync(
+                        RegistryKeys.Revoked, RegistryJson.Default.RevocationRecord, cancellationToken);
+                    if (revoked is { Value.List: var list } && keys.InstallRevocations(list) && votes)
+                        await CutAsync(cancellationToken);
                     done = revision;
                     continue;
                 }

@@ -80,7 +80,8 @@ internal sealed partial class LeftBehind(LocalNode local, NodeCondition conditio
 
     /// <summary>What to do about a voter that says that the cluster's authority was replaced without this node; null when none does.</summary>
     public string? Explain(string? replacedAt) => replacedAt is null ? null
-        : $"Cluster {local.Identity.ClusterName} replaced its certificate authority without node {local.Name}, according to {replacedAt}. This node is no longer a member: {local.RejoinAdvice}.";
+        : $"Cluster {local.Identity.ClusterName} replaced its certificate authority without node {local.Name}, "
+            + $"according to {replacedAt}. This node is no longer a member: {local.RejoinAdvice}.";
 
     /// <summary>Asks once, also before a member of etcd is started: one that runs was asked before, and an agent that restarts has no time for it.</summary>
     /// <returns>What was answered.</returns>

@@ -124,8 +124,17 @@ internal sealed class QuorumRecovery(
     private async Task<ClusterView> RequireClusterAsync(StoreView old, CancellationToken cancellationToken)
     {
         var view = ViewBuilder.From(old);
-        if (view.Settings is null) throw new HoldfastException(ErrorKind.Unavailable, "recover.empty", "This node's copy of the store contains no cluster.", "Recover on another voter, or create a new cluster and restore a backup into it.");
-        if (local.Feed.Current is null) await SurvivorCheck.RequireNoneAsync(probe, view, cancellationToken); // Only now are the second addresses known.
+        if (view.Settings is null)
+        {
+            throw new HoldfastException(
+                ErrorKind.Unavailable,
+                "recover.empty",
+                "This node's copy of the store contains no cluster.",
+                "Recover on another voter, or create a new cluster and restore a backup into it.");
+        }
+
+        // Only now are the second addresses known.
+        if (local.Feed.Current is null) await SurvivorCheck.RequireNoneAsync(probe, view, cancellationToken);
         return view;
     }
 

@@ -65,7 +65,8 @@ internal sealed record NodePresence(MachineNode Node, bool Answers, IReadOnlyLis
         if (Voters.Count() == 2 && Voters.Contains(Node.Name))
         {
             yield return $"Node {Node.Name} is one of two voters, so the cluster has no quorum to admit it. Run 'holdfast cluster recover' on "
-                + $"{Voters.First(name => name != Node.Name)}, then clear the state directory of {Node.Name} and join it again. On an appliance, 'holdfast recover nodes' does both.";
+                + $"{Voters.First(name => name != Node.Name)}, then move the state directory of {Node.Name} aside "
+                + "and join it again. On an appliance, 'holdfast recover nodes' does both.";
         }
     }
 

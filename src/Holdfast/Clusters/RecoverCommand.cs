@@ -34,7 +34,11 @@ internal static class RecoverCommand
                     return;
                 }
 
-                Confirmation.Ask(run, yes, "All other voters will be evicted. They must stay powered off until their state directories are moved aside, or they could form a second cluster (split brain). Are they powered off?");
+                Confirmation.Ask(
+                    run,
+                    yes,
+                    "All other voters will be evicted. They must stay powered off until their state directories are "
+                        + "moved aside, or they could form a second cluster (split brain). Are they powered off?");
                 if (request is not null)
                 {
                     run.Agent.AnswerLimit = NodeApiClient.QuorumRecoveryLimit;

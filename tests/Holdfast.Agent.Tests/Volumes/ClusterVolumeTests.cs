@@ -322,7 +322,7 @@ public sealed class ClusterVolumeTests
             SharedVolumes.Of(scene.InMaintenance().View, N("b"), Noon)[0].Status
         );
         Assert.Equal(
-            new("data/disk", "/srv/data", "/dev/x"),
+            new("data/disk", "/srv/data", "/dev/x") { DiskFolder = "/run/holdfast-volumes/data" },
             Assert.Single(SharedVolumes.AttachedTo(scene.View, N("a")))
         );
         Assert.Empty(SharedVolumes.AttachedTo(scene.View, N("b")));

@@ -171,7 +171,8 @@ fail_back_node() {
   truncate -s 1G "$SITE/repaired.raw"
   refused 'too small' recover failback --node b --to "$SITE/repaired.raw" --yes
   truncate -s 3G "$SITE/repaired.raw"
-  refused 'the appliance manages' recover failback --node b --to "$(echo "$SITE"/appliance/nodes/node-b-*)/new.raw" --yes
+  refused 'the appliance manages' recover failback --node b \
+    --to "$(echo "$SITE"/appliance/nodes/node-b-*)/new.raw" --yes
   recover failback --node b --to "$SITE/repaired.raw" --yes &
   failback=$!
   while kill -0 $failback 2>/dev/null; do
