@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using System.Runtime.CompilerServices;
 using Holdfast.Vault.Backends;
 using Holdfast.Vault.Repository;
@@ -21,8 +20,7 @@ public sealed class VaultLock : IAsyncDisposable
     private readonly SemaphoreSlim _gate = new(1);
     private readonly Task _keeping;
 
-    // To find out whether the owner of a lock runs, restic sends it SIGHUP (and ignores that signal itself): unheeded, it must not end us.
-    private readonly PosixSignalRegistration _asked = PosixSignalRegistration.Create(PosixSignal.SIGHUP, signal => signal.Cancel = true);
+    private readonly LivenessSignal _asked = new();
     private LockRecord _record;
     private string _name;
     private long _refreshed;
@@ -186,7 +184,7 @@ public sealed class VaultLock : IAsyncDisposable
         VaultRepository vault, LockKind kind, LockParty? party, TimeProvider time, CancellationToken token)
     {
         // Before the lock is there: somebody may ask at once.
-        using var asking = PosixSignalRegistration.Create(PosixSignal.SIGHUP, signal => signal.Cancel = true);
+        using var asking = new LivenessSignal();
         var asked = time.GetTimestamp();
         var record = LockOwner.Record(exclusive: false, time.GetUtcNow()).As(kind)
             with { Party = party?.Name };

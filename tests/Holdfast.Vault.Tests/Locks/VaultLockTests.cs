@@ -38,6 +38,17 @@ public sealed class VaultLockTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_probe_by_restic_that_arrives_after_the_lock_is_gone_ends_nothing()
+    {
+        await (await VaultLock.ShareAsync(_vault, _clock, default)).DisposeAsync();
+
+        // Without the guard, this ends the test host.
+        var probe = await TestProcess.RunAsync("sh", "-c", $"kill -HUP {Environment.ProcessId}; sleep 0.2");
+
+        Assert.Equal(0, probe.ExitCode);
+    }
+
+    [Fact]
     public async Task Shared_locks_share_and_exclusive_ones_do_not()
     {
         await using (var one = await VaultLock.ShareAsync(_vault, _clock, default))
