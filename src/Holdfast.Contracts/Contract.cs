@@ -81,6 +81,9 @@ public abstract record Contract
     /// <summary>Gets whether the request opens a WebSocket, whose binary messages carry a <see cref="Stream"/>.</summary>
     public bool IsWebSocket { get; init; }
 
+    /// <summary>Gets how long a client waits for the answer, if the operation takes longer than most.</summary>
+    public TimeSpan? AnswerLimit { get; init; }
+
     public bool Changes => Method != "GET";
 
     /// <summary>Gets the path and query of one call; see <see cref="ContractCalls"/>.</summary>

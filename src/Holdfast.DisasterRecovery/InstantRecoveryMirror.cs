@@ -11,19 +11,14 @@ namespace Holdfast.DisasterRecovery;
 /// <param name="item">What messages call it.</param>
 internal sealed class InstantRecoveryMirror(DisasterRecoveryContext context, string recovery, string item)
 {
-    private static readonly TimeSpan AnswerLimit = TimeSpan.FromMinutes(3);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(10);
 
     private IClusterClient Agent => AgentOf(context);
 
-    /// <summary>The appliance's agent. Finishing a mirror and discarding a recovery take longer than other requests.</summary>
-    public static IClusterClient AgentOf(DisasterRecoveryContext context)
-    {
-        if (context.LocalAgent is NodeApiClient client)
-            client.AnswerLimit = AnswerLimit;
-        return context.LocalAgent ?? throw Appliance.NotSetUp();
-    }
+    /// <summary>The appliance's agent.</summary>
+    public static IClusterClient AgentOf(DisasterRecoveryContext context) =>
+        context.LocalAgent ?? throw Appliance.NotSetUp();
 
     public Task<RecoveryInfo> ReadAsync(CancellationToken cancellationToken) =>
         Agent.CallAsync(RecoveryApi.Get.At(recovery), cancellationToken);

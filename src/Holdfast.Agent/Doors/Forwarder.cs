@@ -50,7 +50,7 @@ internal sealed class Forwarder : IDisposable
         ManagementPlace.Here => PassAsync(http, _here, Here(http, path), said),
         ManagementPlace.There(var node) when _peers is not null =>
             PassAsync(http, _peers, Below($"https://{DoorAddress.At(node.Address, node.ApiPort)}{PeerPrefix}", path, http.Request.QueryString), said),
-        ManagementPlace.Nowhere(var reason) => AwayAsync(http, reason),
+        ManagementPlace.Nowhere(var reason, var hint) => AwayAsync(http, reason, hint),
         _ => AwayAsync(http, "This node cannot forward requests to other nodes."),
     };
 
@@ -175,10 +175,12 @@ internal sealed class Forwarder : IDisposable
         return http.Response.WriteAsync($"<!doctype html><html lang=\"en\"><title>Holdfast</title><body style=\"font-family: sans-serif; margin: 4rem\"><p role=\"status\">{WebUtility.HtmlEncode(reason)} This page reloads automatically.</p></body></html>\n", http.RequestAborted);
     }
 
-    private static Task AwayAsync(HttpContext http, string reason)
+    private static Task AwayAsync(HttpContext http, string reason, string? hint = null)
     {
         http.Response.Headers.RetryAfter = "1";
         if (HttpMethods.IsGet(http.Request.Method) && http.Request.Headers.Accept.ToString().Contains("text/html", StringComparison.Ordinal)) return PageAsync(http, reason);
-        return NodeApi.ProblemAsync(http, new HoldfastException(ErrorKind.Unavailable, "management.away", reason, "Try again in a moment; 'holdfast role explain management' shows its status."));
+        hint ??= "Try again in a moment; 'holdfast role explain management' shows its status.";
+        return NodeApi.ProblemAsync(
+            http, new HoldfastException(ErrorKind.Unavailable, "management.away", reason, hint));
     }
 }

@@ -31,7 +31,8 @@ internal static class ManagementPlacement
     /// <summary>Where the service is.</summary>
     internal static ManagementPlace Where(ClusterView? view, NodeName self) =>
         view is null ? new ManagementPlace.Nowhere("This node has not loaded the cluster state yet.")
-        : !view.Roles.ContainsKey(Name) ? new ManagementPlace.Nowhere("This cluster has no role 'management'.")
+        : !view.Roles.ContainsKey(Name)
+            ? new ManagementPlace.Nowhere("This cluster has no role 'management'.", ManagementRole.AddHint)
         : view.Placements.TryGetValue(Name, out var failed) && failed.Value.Phase == PlacementPhase.Failed ? new ManagementPlace.Nowhere($"The management service has failed: {failed.Value.History.FirstOrDefault()?.Because.Sentence ?? "it exceeded its failover limit."}")
         : !view.Placements.TryGetValue(Name, out var placement) || placement.Value.IsFree || placement.Value.Owner is not { } owner ? new ManagementPlace.Nowhere("The management service currently has no owner.")
         : owner == self ? new ManagementPlace.Here()
@@ -53,5 +54,6 @@ internal abstract record ManagementPlace
 
     /// <summary>Nobody owns it now.</summary>
     /// <param name="Reason">Why, one sentence.</param>
-    public sealed record Nowhere(string Reason) : ManagementPlace;
+    /// <param name="Hint">What to do, if waiting does not help.</param>
+    public sealed record Nowhere(string Reason, string? Hint = null) : ManagementPlace;
 }

@@ -59,7 +59,7 @@ public static class DataProblems
         {
             DataKind.FileSystem => (
                 Compare("file system", $"{place} has"),
-                $"Attach the right disk, or restore it with 'holdfast recover volume {role}/{resource}'."
+                $"Attach the right disk, or restore it with 'holdfast recover volume {role}/{resource} --vault VAULT'."
             ),
             DataKind.Database => (
                 Compare("database", "its members have"),

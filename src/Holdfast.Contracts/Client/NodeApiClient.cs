@@ -50,10 +50,10 @@ public sealed class NodeApiClient : IClusterClient, IDisposable
     public TimeSpan AnswerLimit { get; set; } = TimeSpan.FromSeconds(30);
 
     public Task<T> CallAsync<T>(Contract<T> contract, CancellationToken cancellationToken) =>
-        AskAsync(contract.ToRequest(), ClientJson.ForReading<T>(), cancellationToken);
+        AskAsync(contract.ToRequest(), ClientJson.ForReading<T>(), cancellationToken, contract.AnswerLimit);
 
     public Task<T> CallAsync<TBody, T>(Contract<TBody, T> contract, TBody body, CancellationToken cancellationToken) =>
-        AskAsync(contract.ToRequest(body), ClientJson.ForReading<T>(), cancellationToken);
+        AskAsync(contract.ToRequest(body), ClientJson.ForReading<T>(), cancellationToken, contract.AnswerLimit);
 
     /// <summary>A JSON document as it came; only that it is one is checked.</summary>
     public Task<string> GetTextAsync(Contract contract, CancellationToken cancellationToken) =>
@@ -118,17 +118,24 @@ public sealed class NodeApiClient : IClusterClient, IDisposable
         }
     }
 
-    private Task<T> AskAsync<T>(HttpRequestMessage request, JsonTypeInfo<T> answer, CancellationToken cancellationToken) =>
+    private Task<T> AskAsync<T>(
+        HttpRequestMessage request, JsonTypeInfo<T> answer, CancellationToken cancellationToken, TimeSpan? within = null
+    ) =>
         AskAsync(request, async (content, stop) =>
         {
             // Not from the stream, whose reader would first have to be JIT-compiled.
             var body = await content.ReadAsByteArrayAsync(stop);
             return JsonSerializer.Deserialize(body, answer) ?? throw new JsonException("it was empty");
-        }, cancellationToken);
+        }, cancellationToken, within);
 
-    private async Task<T> AskAsync<T>(HttpRequestMessage request, Func<HttpContent, CancellationToken, Task<T>> read, CancellationToken cancellationToken)
+    private async Task<T> AskAsync<T>(
+        HttpRequestMessage request,
+        Func<HttpContent, CancellationToken, Task<T>> read,
+        CancellationToken cancellationToken,
+        TimeSpan? within = null)
     {
-        using var limit = new CancellationTokenSource(AnswerLimit, _time);
+        var wait = within ?? AnswerLimit;
+        using var limit = new CancellationTokenSource(wait, _time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
         try
         {
@@ -137,7 +144,8 @@ public sealed class NodeApiClient : IClusterClient, IDisposable
         }
         catch (OperationCanceledException) when (limit.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
         {
-            throw new HoldfastException(ErrorKind.Unavailable, "agent.timeout", $"The agent on {_address} did not respond within {AnswerLimit.TotalSeconds:0} seconds.",
+            throw new HoldfastException(ErrorKind.Unavailable, "agent.timeout",
+                $"The agent on {_address} did not respond within {wait.TotalSeconds:0} seconds.",
                 "Check its log: journalctl -u holdfast.");
         }
         catch (JsonException wrong)

@@ -14,6 +14,11 @@ public static class ManagementRole
     /// <summary>The path below which an agent's socket forwards requests to the service.</summary>
     public const string ProxyPath = "/v1/management/service";
 
+    /// <summary>The next step in a cluster that lacks the role.</summary>
+    public const string AddHint =
+        "Run \"echo 'roles: {management: {resources: {service: {type: management}}}}' | holdfast apply -f -\" "
+        + "to add it.";
+
     /// <summary>Gets the name of the role that runs the service.</summary>
     public static RoleName Name { get; } = new("management");
 

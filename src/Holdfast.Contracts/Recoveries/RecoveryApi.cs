@@ -65,6 +65,7 @@ public static class RecoveryApi
             "Stops a recovery and deletes its changes, its pin and its resource or role."
         )
         {
+            AnswerLimit = TimeSpan.FromMinutes(5),
             Areas = ChangesRoles,
         };
 
@@ -99,7 +100,10 @@ public static class RecoveryApi
             Overwrites,
             [SnapshotRestore],
             "Starts to mirror a disk to a device or file while it is in use."
-        );
+        )
+        {
+            AnswerLimit = TimeSpan.FromMinutes(3),
+        };
 
     public static Contract<FinishMirrorRequest, Done> FinishMirror =>
         new(
@@ -108,5 +112,8 @@ public static class RecoveryApi
             Configures,
             [],
             "Switches a disk to its mirror, or cancels the mirror."
-        );
+        )
+        {
+            AnswerLimit = TimeSpan.FromMinutes(3),
+        };
 }

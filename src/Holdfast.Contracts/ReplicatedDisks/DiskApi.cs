@@ -7,6 +7,9 @@ namespace Holdfast.Contracts.ReplicatedDisks;
 /// <summary>The operations on replicated disks.</summary>
 public static class DiskApi
 {
+    // Writing the metadata and the file system of a large disk can take hours.
+    private static readonly TimeSpan SetupLimit = Timeout.InfiniteTimeSpan;
+
     private static readonly ApiGroup Group = new(ApiArea.Cluster, ApiServers.All);
     private static readonly (string, string) DryRun = ("dryRun", "Set to true to only check and describe it.");
 
@@ -18,6 +21,7 @@ public static class DiskApi
     public static Contract<DiskCreateRequest, Done> Create =>
         new(Group, "POST /disks", Effect.Configures, [], "Creates a replicated disk. It writes only to blank devices.")
         {
+            AnswerLimit = SetupLimit,
             Query = [DryRun],
         };
 
@@ -30,6 +34,7 @@ public static class DiskApi
             "Replaces one copy with a blank device on any member, or overwrites the copy's own device."
         )
         {
+            AnswerLimit = SetupLimit,
             Query = [DryRun],
         };
 
@@ -40,7 +45,10 @@ public static class DiskApi
             Effect.Configures,
             [],
             "Grows a mounted disk and its file system to the size of its devices."
-        );
+        )
+        {
+            AnswerLimit = SetupLimit,
+        };
 
     public static Contract<Done> Verify =>
         new(Group, "POST /disks/{disk}/verify", Effect.Controls, [], "Starts an online comparison of the copies.");
@@ -66,6 +74,7 @@ public static class DiskApi
             "Overwrites the blocks that differ in one node's copy."
         )
         {
+            AnswerLimit = SetupLimit,
             Query = [DryRun],
         };
 
@@ -78,6 +87,7 @@ public static class DiskApi
             "Makes a copy current although it may lack acknowledged writes."
         )
         {
+            AnswerLimit = SetupLimit,
             Query = [DryRun],
         };
 

@@ -22,7 +22,7 @@ internal sealed record NewDisk(DiskCreateRequest Request, TimeSpan? VerifyEvery,
         if ((await cluster.CallAsync(DiskApi.List, stop)).Disks.FirstOrDefault(one => one.Name == name) is { } found)
             RequirePlanned(found);
         else
-            await CreateWithoutLimitAsync(cluster, stop);
+            await cluster.CallAsync(DiskApi.Create, Request, stop);
 
         var every = VerifyEvery is { } interval ? $"{(long)interval.TotalSeconds}s" : "never";
         await cluster.CallAsync(DiskApi.Schedule.At(name), new(every), stop);
@@ -44,20 +44,5 @@ internal sealed record NewDisk(DiskCreateRequest Request, TimeSpan? VerifyEvery,
                 $"Replicated disk {disk.Name} was created on other devices after the plan was made.",
                 "Run 'holdfast recover cancel', and plan the rebuild again."
             );
-    }
-
-    private async Task CreateWithoutLimitAsync(IClusterClient cluster, CancellationToken stop)
-    {
-        var client = cluster as NodeApiClient;
-        var limit = client?.AnswerLimit;
-        client?.AnswerLimit = Timeout.InfiniteTimeSpan;
-        try
-        {
-            await cluster.CallAsync(DiskApi.Create, Request, stop);
-        }
-        finally
-        {
-            client?.AnswerLimit = limit!.Value;
-        }
     }
 }

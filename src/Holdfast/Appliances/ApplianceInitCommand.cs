@@ -130,6 +130,21 @@ internal sealed class ApplianceInitCommand
             );
         }
 
+        if (
+            agent.Cluster is not null
+            && (await run.Agent.CallAsync(RoleApi.List, cancellationToken)).All(role =>
+                role.Name != ManagementRole.Name.Value
+            )
+        )
+        {
+            throw new HoldfastException(
+                ErrorKind.Unavailable,
+                "management.away",
+                "This appliance has no role 'management'. Nothing was changed.",
+                ManagementRole.AddHint
+            );
+        }
+
         var present = await Appliance.FindAsync(run.Agent, cancellationToken);
         var appliance = Choose(run, present, agent.Node ?? Arguments.HostName());
         var (path, passwordFile) = (appliance.VaultOf(cluster), appliance.PasswordFileOf(cluster));

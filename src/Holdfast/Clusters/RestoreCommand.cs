@@ -78,6 +78,7 @@ internal static class RestoreCommand
         var of = $"the backup of {Phrases.Instant(restored.TakenAt)}, taken by {restored.TakenBy}";
         report.Line(restored.Changes.Count == 0 ? $"The configuration already matches {of}." : dryRun ? $"{Count(restored.Changes.Count)} would change to match {of}." : $"{Count(restored.Changes.Count)} changed; the configuration now matches {of}.");
         report.Line("The settings of the voters and of each node, such as vote=never, are not restored.");
+        report.Line("Replicated disks that this cluster already has keep their present devices and settings.");
         foreach (var problem in restored.Problems ?? [])
             report.Warn($"{problem.Role}/{problem.Resource}: {problem.Key} {problem.Message}");
         if (restored.StoppedRoles is [_, ..] roles)

@@ -166,7 +166,7 @@ internal static class CoverageCommands
                 ErrorKind.Unavailable,
                 "coverage.no-management",
                 "Coverage is unknown: it needs the management service, and this cluster has none.",
-                "Run \"echo 'roles: {management: {resources: {service: {type: management}}}}' | holdfast apply -f -\" to add it."
+                ManagementRole.AddHint
             );
         }
     }

@@ -94,7 +94,6 @@ internal sealed class DiscardCommand
     )
     {
         var isConfirmed = ConfirmIfNeeded(run, recovery);
-        run.Agent.AnswerLimit = Limit;
         var request = new DiscardRecoveryRequest(isConfirmed, run.Get(_keepPin));
         var done = await run.Agent.CallAsync(RecoveryApi.Discard.At(recovery.Id), request, cancellationToken);
         return new(done.Message + KeptDisks(recovery));

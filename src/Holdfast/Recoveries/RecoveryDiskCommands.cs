@@ -96,7 +96,6 @@ internal static class RecoveryDiskCommands
                 return;
             }
 
-            run.Agent.AnswerLimit = TimeSpan.FromMinutes(3);
             if (!actions[0])
             {
                 var end = new RecoveryCommand.FinishMirror(run.Get(disk), run.Get(cancel));

@@ -12,9 +12,6 @@ internal static class DiskCommands
 {
     private const string CreateExample = "holdfast disk create data --on a:/dev/sdb --on b:/dev/sdb";
 
-    /// <summary>Writing the metadata and the file system of a large disk can take hours.</summary>
-    private static readonly TimeSpan SetupLimit = Timeout.InfiniteTimeSpan;
-
     public static VerbGroup Create() =>
         new("disk", "Mirror local disks between two nodes with DRBD.", CreateExample, "holdfast disk status")
         {
@@ -65,7 +62,6 @@ internal static class DiskCommands
                     run.Get(type),
                     run.Get(port)
                 );
-                run.Agent.AnswerLimit = SetupLimit;
                 run.Report.Done(await run.Agent.CallAsync(DiskApi.Create, request, stop));
             }
         );
@@ -84,7 +80,6 @@ internal static class DiskCommands
         }.Does(
             async (run, stop) =>
             {
-                run.Agent.AnswerLimit = SetupLimit;
                 run.Report.Done(await run.Agent.CallAsync(DiskApi.Grow.At(run.Get(name)), stop));
             }
         );
@@ -223,7 +218,6 @@ internal static class DiskCommands
         Task<Done> CallAsync(Invocation run, bool dryRun, CancellationToken stop)
         {
             var body = request(run, NodeName.Normalize(run.Get(node)));
-            run.Agent.AnswerLimit = SetupLimit;
             return run.Agent.CallAsync(contract().At(run.Get(name)).With("dryRun", dryRun), body, stop);
         }
     }
