@@ -3,6 +3,7 @@ using Holdfast.Leash.Archiving;
 using Holdfast.Leash.Native;
 using Holdfast.Leash.Recovery;
 using Holdfast.Leash.Serving;
+using Holdfast.Leash.Suspension;
 
 namespace Holdfast.Leash;
 
@@ -101,6 +102,7 @@ internal static class Program
     private static int Sweep(LeashSettings settings)
     {
         var left = Leftovers.Sweep(settings.RunDirectory, infrastructure: true, TimeSpan.FromSeconds(30));
+        RoleGroup.ReleaseTaskReserve();
         foreach (var thing in left) Console.Error.WriteLine($"error: {thing} could not be stopped. [leash.not-clean]");
         if (left.Length == 0 && Directory.Exists(settings.RunDirectory)) RevokeList.Write(settings.RunDirectory, []);
         return left.Length == 0 ? 0 : 1;

@@ -19,6 +19,7 @@ internal sealed class MembershipFeature : IAgentFeature
     private readonly EtcdMembers _members;
     private readonly LeaseKeeper _keeper;
     private readonly ClusterOperations _operations;
+    private readonly BusyDiskCheck _busyDisks;
     private readonly PeerFeature _peers;
 
     public MembershipFeature(
@@ -30,6 +31,7 @@ internal sealed class MembershipFeature : IAgentFeature
     )
     {
         (_node, _member, _keeper, _operations, _peers) = (node, etcd.Member, leases.Keeper, operations.Cluster, peers);
+        _busyDisks = operations.BusyDisks;
         ClusterKeys = new ClusterKeyKeeper(node.Local, _operations, node.Time);
         Secrets = new SealedSecrets(node.Local.RetryingRegistry, stop =>
             node.Local.Keys is null ? Task.FromResult((node.Local.SealingKey, 0L)) : ClusterKeys.CurrentAsync(stop)
@@ -94,6 +96,7 @@ internal sealed class MembershipFeature : IAgentFeature
             Certificates,
             NodeSettings,
             Probe,
+            _busyDisks,
             _peers.ClientFor,
             _node.Journal
         ).Map(routes);

@@ -21,6 +21,7 @@ internal sealed class NodeEndpoints(
     CertificateKeeper certificates,
     NodeSettingsOperations settings,
     NodeProbe probe,
+    BusyDiskCheck busyDisks,
     Func<NodeRecord, PeerClient?> clientFor,
     EventJournal journal
 )
@@ -45,6 +46,7 @@ internal sealed class NodeEndpoints(
 
     private async Task<string> DrainAsync(HttpContext http)
     {
+        await busyDisks.BeforeDrainAsync(http);
         var outcome = await SetIntentAsync(http, NodeIntent.Draining, "is being drained");
         var disks = DiskStatus.All(operations.Situation().View);
         return string.Join(' ', DiskNotes.ForDrain(disks, http.Node().Value).Prepend(outcome));
@@ -63,7 +65,7 @@ internal sealed class NodeEndpoints(
                     Quarantine = intent == NodeIntent.Active ? null : record.Quarantine,
                     Losses = intent == NodeIntent.Active ? [] : record.Losses,
                 },
-            http.RequestAborted
+            CancellationToken.None // A drain may have ended the caller's own shell.
         );
         journal.Add($"node.{intent.ToString().ToLowerInvariant()}", $"Node {node} {outcome}.");
         return $"Node {node} {outcome}.";

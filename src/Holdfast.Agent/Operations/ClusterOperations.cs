@@ -76,6 +76,7 @@ internal sealed class ClusterOperations(NodeName self, ClusterRegistry registry,
             cancellationToken);
         journal.Add("role.move-asked", $"A move of role {role} was requested.", role.Value);
         if (done!.Next.Migration is { } migration) return $"Role {role} is migrating live from {done.Next.Owner} to {migration.Target}.";
+        if (done.Next.Phase == PlacementPhase.Assigned) return $"Role {role} stays on {to}, and starts there again.";
         var moving = Situation().View.Roles.GetValueOrDefault(role).Value?.Volume is not null ? $"Shared volume {role} is moving"
             : Situation().View.ReplicationOf(role) is null ? $"Role {role} is moving" : $"Database {role} is switching over";
         return $"{moving} from {done.Next.Owner}{(done.Next.Target is { } target ? $" to {target}" : "")}.{losses}";

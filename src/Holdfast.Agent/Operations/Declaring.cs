@@ -5,6 +5,8 @@ using Holdfast.Agent.Peers;
 using Holdfast.Agent.Resources;
 using Holdfast.Agent.Resources.Names;
 using Holdfast.Agent.Resources.Processes;
+using Holdfast.Agent.Resources.VirtualMachines;
+using Holdfast.Agent.Services;
 using Holdfast.Agent.Resources.Postgres.Archiving;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Calendars;
@@ -46,6 +48,7 @@ internal sealed class Declaring(NodeName self, ClusterOperations operations, ILe
         var declared = DeclarationReader.Read(yaml, FileName, [.. view.Nodes.Values.Where(node => node.Value.Intent != NodeIntent.Evicted).Select(node => node.Value.Name)]);
         declared.ThrowIfInvalid();
         List<(RoleSpec? Before, RoleSpec After, long Revision)> roles = [];
+        var models = new CpuModelChoice(self, nodes, view, operations.Format);
         // Where failed roles are not retried, until-started is the default, and is stored as older builds stored it.
         foreach (var role in VolumeRelations.AssignPorts(declared.Roles, view).Select(role => view.Settings is { RetryFailedRoles: true } ? role : role with { ManualRetry = false }))
         {
@@ -60,6 +63,7 @@ internal sealed class Declaring(NodeName self, ClusterOperations operations, ILe
             if (present?.Value is { WriteBack: { } hold } held && hold.AllDisks().Any(disk => DeviceOf(held, disk.Order.Disk) != DeviceOf(role, disk.Order.Disk))) throw WriteBackRules.Held(held);
             var next = SyncMemberships.Assign(present?.Value, declared.Over(present?.Value, role), operations.Format);
             next = StorageChanges.WithSuccessions(present?.Value, next, view, operations.Format, dryRun);
+            next = await models.WithModelAsync(present?.Value, next, cancellationToken);
             roles.Add((present?.Value, next, present?.Revision ?? 0));
         }
 
@@ -97,6 +101,9 @@ internal sealed class Declaring(NodeName self, ClusterOperations operations, ILe
         var resynced = changed.Where(role => role.After.Sync is not null && role.After.Sync != role.Before?.Sync);
         if (resynced.Select(role => (role.Before, role.After)).ToList() is { Count: > 0 } tested)
             notes.AddRange(await CheckSyncs(tested, cancellationToken));
+        var (found, gaps) = await new OwnerComparison(self, nodes, view, operations.Situation().Seen)
+            .CompareAsync([.. changed.Select(role => role.After)], only: null, cancellationToken);
+        notes.AddRange([.. found.Select(problem => $"{problem.Message} {problem.Hint}"), .. gaps, .. models.Warnings]);
         notes.AddRange(changed.SelectMany(role => Resources.Vaults.FleetServerType.Warnings(role.Before, role.After)));
         if (!dryRun && changed.Count + changedCalendars.Count > 0) await operations.DeclareAsync(writes, cancellationToken, changedCalendars);
         List<string> warnings = [.. declared.Warnings.Select(warning => warning.ToString()), .. declared.Roles.SelectMany(syncs.Warnings)];

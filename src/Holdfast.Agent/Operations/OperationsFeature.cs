@@ -2,7 +2,9 @@ using Holdfast.Agent.Features;
 using Holdfast.Agent.Peers;
 using Holdfast.Agent.Planning;
 using Holdfast.Agent.Resources;
+using Holdfast.Agent.Resources.VirtualMachines;
 using Holdfast.Cluster.Naming;
+using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Roles;
 using Holdfast.Contracts.Nodes;
 using Microsoft.AspNetCore.Http;
@@ -18,6 +20,8 @@ internal sealed class OperationsFeature(NodeContext node, PlanningFeature planni
 
     public WriteBackOperations WriteBacks => field ??= new(Cluster, node.Time);
 
+    public BusyDiskCheck BusyDisks => field ??= new(node, Cluster, peers);
+
     public Declaring Declaring =>
         field ??= new(
             node.Name,
@@ -32,6 +36,8 @@ internal sealed class OperationsFeature(NodeContext node, PlanningFeature planni
     {
         var declaring = Declaring;
         PostgresVersions.MapEndpoints(routes);
+        CpuModelChoice.MapEndpoints(routes);
+        BusyDisks.MapEndpoints(routes);
         routes.Map(ClusterApi.Apply, (http, yaml) =>
             declaring.ApplyAsync(yaml, Booleans.Parse(http.Query("dryRun")) is true, http.RequestAborted)
         );
@@ -41,10 +47,8 @@ internal sealed class OperationsFeature(NodeContext node, PlanningFeature planni
         routes.Map(ClusterApi.EndMaintenance, http => Cluster.EndMaintenanceAsync(null, http.RequestAborted));
 
         routes.Map(RoleApi.Delete, http => Cluster.DeleteRoleAsync(http.Role(), http.RequestAborted));
-        routes.Map(RoleApi.Move, (http, move) =>
-            Cluster.MoveAsync(http.Role(), move.To is null ? null : new NodeName(move.To), http.RequestAborted)
-        );
-        routes.Map(RoleApi.Failback, http => Cluster.FailbackAsync(http.Role(), stay: false, http.RequestAborted));
+        routes.Map(RoleApi.Move, MoveAsync);
+        routes.Map(RoleApi.Failback, FailbackAsync);
         routes.Map(RoleApi.Stay, http => Cluster.FailbackAsync(http.Role(), stay: true, http.RequestAborted));
         routes.Map(RoleApi.Start, http => Cluster.StartAsync(http.Role(), http.RequestAborted));
         routes.Map(RoleApi.Stop, http => Cluster.StopAsync(http.Role(), http.RequestAborted));
@@ -95,6 +99,21 @@ internal sealed class OperationsFeature(NodeContext node, PlanningFeature planni
     }
 
     private static ResourceName Resource(HttpContext http) => new(Part(http, "resource"));
+
+    // The check may end the caller's own shell, which must not cancel the move.
+    private async Task<string> MoveAsync(HttpContext http, MoveRequest move)
+    {
+        var (role, to) = (http.Role(), move.To is null ? (NodeName?)null : new NodeName(move.To));
+        await BusyDisks.BeforeMoveAsync(http, (view, seen) => Planner.PlanMove(view, seen, role, to));
+        return await Cluster.MoveAsync(role, to, CancellationToken.None);
+    }
+
+    private async Task<string> FailbackAsync(HttpContext http)
+    {
+        var role = http.Role();
+        await BusyDisks.BeforeMoveAsync(http, (view, seen) => Planner.PlanFailback(view, seen, role));
+        return await Cluster.FailbackAsync(role, stay: false, CancellationToken.None);
+    }
 
     private Task<string> MaintainAsync(
         RoleName? role,

@@ -1,5 +1,6 @@
 using Holdfast.Cluster;
 using Holdfast.Cluster.Naming;
+using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.ReplicatedDisks;
 using Holdfast.Cluster.Replication;
@@ -38,6 +39,10 @@ internal static class Outlooks
         if (!outlook.Quorum.Holds && outlook.Moves.Length > 0)
             reasons.Add($"A drain would move the roles of {node} as listed, but they would stop when it reboots.");
         reasons.AddRange(outlook.Stay.Values.Select(because => because.Sentence));
+        reasons.AddRange(
+            from move in outlook.Moves
+            from difference in ServiceDifferences.Between(view, move.Role, node, move.To)
+            select $"Role {move.Role} may not work on {move.To}. {difference.Message} {difference.Hint}");
         if (outlook.Yes) reasons.AddRange(DatabaseNotes(view, outlook));
         reasons.AddRange(
             from disk in view.AllDisks()
@@ -68,6 +73,14 @@ internal static class Outlooks
             [.. WhatIf.NeedWord(view, seen, failure.Lost, failure.Outcome).Select(role => role.Value)])
         {
             WritesBlocked = [.. WriteRisks.CausedBy(view, failure.Lost, failure.Outcome).Select(role => role.Value)],
+            Differing =
+            [
+                .. from role in failure.Outcome.Moved
+                let owner = view.Placements.GetValueOrDefault(role).Value?.Owner
+                let next = failure.Outcome.Placements[role].Owner
+                where ServiceDifferences.Between(view, role, owner, next).Any()
+                select role.Value,
+            ],
         }),
     ];
 
@@ -87,7 +100,9 @@ internal static class Outlooks
         if (!moved.Contains(role.Name)) return new(role.Name.Value, from?.Value, from?.Value, "stays", null, "Its owner is not affected.");
         var to = outcome.Placements[role.Name].Owner!.Value;
         var told = TakeoverForecast.OfLoss(view, role.Name, to).After(LowerTiers(view, moved, role));
-        return new(role.Name.Value, from?.Value, to.Value, "moves", told.Expected?.TotalMilliseconds, told.Basis + Loss(view, role, to));
+        var reason = ServiceDifferences.Between(view, role.Name, from, to).Aggregate(
+            told.Basis + Loss(view, role, to), (text, one) => $"{text.TrimEnd('.')}. {one.Message} {one.Hint}");
+        return new(role.Name.Value, from?.Value, to.Value, "moves", told.Expected?.TotalMilliseconds, reason);
     }
 
     private static RoleOutlook WithLostCopies(RoleOutlook outlook, ClusterView view, IReadOnlyList<string> lost)

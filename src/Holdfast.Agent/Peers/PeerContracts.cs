@@ -4,6 +4,7 @@ using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
 using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Nodes;
+using Holdfast.Linux.Qemu;
 
 namespace Holdfast.Agent.Peers;
 
@@ -76,6 +77,8 @@ internal sealed record ProgressAnswer(WorkerMessage.Progress? Progress);
 [JsonSerializable(typeof(PeerThawAnswer))]
 [JsonSerializable(typeof(MountAnswer))]
 [JsonSerializable(typeof(PeerService))]
+[JsonSerializable(typeof(PeerDiskUsersRequest))]
+[JsonSerializable(typeof(HostProcessor))]
 [JsonSerializable(typeof(LinkAnswer))]
 [JsonSerializable(typeof(PeerStanding))]
 [JsonSerializable(typeof(NodeBuildAnswer))]

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Holdfast.Agent.Resources.Disks;
+using Holdfast.Agent.Resources.Processes;
 using Holdfast.Linux.Mounts;
 using Holdfast.Linux.Processes;
 
@@ -8,8 +9,6 @@ namespace Holdfast.Agent.Recoveries;
 /// <summary>Finds the processes that keep a mount busy. It asks no file system, so a hung mount cannot block it.</summary>
 internal static class DirectoryUsers
 {
-    private const string UnitVariable = "HOLDFAST_UNIT=";
-
     /// <param name="directories">Paths without symbolic links.</param>
     /// <param name="exemptUnits">The leash and systemd units whose processes and their descendants are left out.</param>
     public static List<DirectoryUser> Find(IReadOnlyList<string> directories, IReadOnlyList<string> exemptUnits)
@@ -24,7 +23,7 @@ internal static class DirectoryUsers
                 .FirstOrDefault();
             if (
                 used is not null
-                && !BelongsTo(id, exemptUnits)
+                && !ProcessOwners.BelongsTo(id, exemptUnits)
                 && ProcessFiles.Read($"{id}", "comm") is { Length: > 0 } name
             )
                 users.Add(new(id, name.TrimEnd(), used));
@@ -37,7 +36,10 @@ internal static class DirectoryUsers
             from user in MountUsers.Find(mount)
             where
                 user.ProcessId == 0
-                || (!users.Exists(one => one.ProcessId == user.ProcessId) && !BelongsTo(user.ProcessId, exemptUnits))
+                || (
+                    !users.Exists(one => one.ProcessId == user.ProcessId)
+                    && !ProcessOwners.BelongsTo(user.ProcessId, exemptUnits)
+                )
             select new DirectoryUser(user.ProcessId, user.ProcessId == 0 ? $"{user}" : user.Program, mount.Target);
         return [.. users, .. elsewhere];
     }
@@ -51,31 +53,6 @@ internal static class DirectoryUsers
             select line[start..];
         return ProcessFiles.LinkTargetsOf(id).Where(Path.IsPathRooted).Concat(mapped);
     }
-
-    /// <param name="cgroups">The content of <c>/proc/PID/cgroup</c>.</param>
-    internal static bool IsInService(string cgroups, IReadOnlyList<string> units) =>
-        cgroups.Split('/', '\n').Any(units.Contains);
-
-    // Ancestors count, because a server such as PostgreSQL overwrites its environment with its title.
-    private static bool BelongsTo(int id, IReadOnlyList<string> units)
-    {
-        if (IsInService(ProcessFiles.Read($"{id}", "cgroup"), units))
-            return true;
-        for (; id > 0; id = ParentOf(id))
-        {
-            var environment = ProcessFiles.Read($"{id}", "environ").Split('\0');
-            if (units.Any(unit => environment.Contains(UnitVariable + unit)))
-                return true;
-        }
-
-        return false;
-    }
-
-    // The format is "PID (NAME) STATE PPID ...", and NAME may contain anything.
-    private static int ParentOf(int id) =>
-        ProcessFiles.Read($"{id}", "stat").Split(')')[^1].Split(' ') is [_, _, var parent, ..]
-            ? int.Parse(parent, CultureInfo.InvariantCulture)
-            : 0;
 }
 
 /// <param name="ProcessId">0 for a bind mount, which <paramref name="Program"/> then describes.</param>

@@ -2,7 +2,9 @@ using Holdfast.Agent.Features;
 using Holdfast.Agent.Operations;
 using Holdfast.Agent.Peers;
 using Holdfast.Agent.Secrets;
+using Holdfast.Agent.Services;
 using Holdfast.Cluster.Naming;
+using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Planning;
 using Holdfast.Configuration;
 using Holdfast.Contracts.Nodes;
@@ -67,7 +69,7 @@ internal sealed class RehearsalFeature(
     {
         var (role, freeze) = (http.Role(), FreezeOf(http));
         var (view, seen) = operations.Cluster.Situation();
-        if (!view.Roles.ContainsKey(role))
+        if (!view.Roles.TryGetValue(role, out var spec))
             throw NearestName.NotFound("role", role.Value, view.Roles.Keys.Select(known => known.Value));
         if ((http.Query("on") is { } on ? new NodeName(on) : WhatIf.NextOwner(view, seen, role)) is not { } standby)
             throw new HoldfastException(
@@ -82,16 +84,27 @@ internal sealed class RehearsalFeature(
             peers.ClientFor(record)?.RehearseAsync(record, role, freeze, http.RequestAborted)
             ?? _stage.RunAsync(role, freeze, http.RequestAborted)
         );
-        var online =
-            !answer.Passed ? "not all resources"
-            : answer.Whole ? "everything"
-            : "all tested resources";
+        var owner = view.Placements.GetValueOrDefault(role).Value is { IsFree: false } placement
+            ? placement.Owner
+            : null;
+        var (problems, gaps) = await new OwnerComparison(node.Name, peers.Client, view, seen).CompareAsync(
+            [spec.Value],
+            owner is { } present ? [present, standby] : null,
+            http.RequestAborted
+        );
+        var differences = problems.FindAll(problem => problem.Kind == ServiceProblem.Difference);
+        var verdict = RehearsalVerdicts.Of(spec.Value, answer.Resources, differences.Count > 0);
         node.Journal.Add(
             "role.rehearsed",
-            $"Role {role} was rehearsed on {standby}: {online} came online, in {answer.StartMs:0} ms.",
+            $"Role {role} was rehearsed on {standby}, in {answer.StartMs:0} ms: {verdict.Replace('-', ' ')}.",
             role.Value
         );
-        return answer;
+        return answer with
+        {
+            Passed = answer.Passed && differences.Count == 0,
+            Verdict = verdict,
+            Notes = [.. differences.Select(problem => $"{problem.Message} {problem.Hint}"), .. gaps],
+        };
     }
 
     private async Task<string> FreezeAsync(HttpContext http)

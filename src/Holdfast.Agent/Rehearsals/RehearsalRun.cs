@@ -35,7 +35,9 @@ internal sealed class RehearsalRun(RehearsalScript script) : IDisposable
         var left = script.Role.Resources.ToList();
         while (left.FirstOrDefault(resource => resource.DependsOn.All(_resources.ContainsKey)) is { } next)
         {
-            _resources[next.Name] = PlayAsync(next, [.. next.DependsOn.Select(name => _resources[name])], cancellationToken);
+            _resources[next.Name] = next is { Type: "service", Desired: DesiredState.Online }
+                ? TestConfigurationAsync(next, cancellationToken)
+                : PlayAsync(next, [.. next.DependsOn.Select(name => _resources[name])], cancellationToken);
             left.Remove(next);
         }
 
@@ -80,6 +82,24 @@ internal sealed class RehearsalRun(RehearsalScript script) : IDisposable
         {
             return Told(resource, "failed", exception.Message);
         }
+    }
+
+    /// <summary>systemd would run a service outside the isolation, so it never counts as online.</summary>
+    private async Task<RehearsedResource> TestConfigurationAsync(ResourceSpec service, CancellationToken stop)
+    {
+        var needed = await Task.WhenAll([.. Dependencies.Of(script.Role, service).Select(one => _resources[one.Name])]);
+        if (script.ConfigTests?.GetValueOrDefault(service.Name.Value) is not [var program, ..] test)
+            return Told(service, "skipped", "It was not started, and has no config-test.");
+
+        // Its own help text would hide the error.
+        using var output = new OutputOf(["sh", "-c", "exec \"$@\" >/dev/null", "sh", .. test], null, [], user: null);
+        var (exitCode, last) = await output.WaitAsync(stop);
+        var name = Path.GetFileName(test.SkipWhile(word => word != "--").ElementAtOrDefault(1) ?? program);
+        var error = output.FirstError ?? last;
+        return exitCode == 0 ? Told(service, "skipped", $"It was not started. The configuration test of {name} passed.")
+            : needed.FirstOrDefault(one => one is { Outcome: not "online", Type: not "service" }) is { } missing
+                ? Told(service, "skipped", $"Its configuration test cannot be judged without {missing.Name}: {error}")
+            : Told(service, "failed", $"Its configuration test failed: {error}");
     }
 
     /// <summary>Why a resource is left out: what cannot be kept inside, or cannot be had without the owner.</summary>
@@ -196,6 +216,7 @@ internal sealed class RehearsalRun(RehearsalScript script) : IDisposable
     private sealed class OutputOf : IDisposable
     {
         private static readonly TimeSpan DrainLimit = TimeSpan.FromMilliseconds(500);
+        private static readonly string[] ErrorWords = ["error", "emerg", "alert", "fatal", "unrecognized"];
         private readonly Task _reading;
         private volatile string _last = "no output";
 
@@ -210,6 +231,9 @@ internal sealed class RehearsalRun(RehearsalScript script) : IDisposable
 
         public ChildProcess Process { get; }
 
+        /// <summary>Gets the first line that names an error. The last one often lacks the cause.</summary>
+        public string? FirstError { get; private set; }
+
         public async Task<(int ExitCode, string Last)> WaitAsync(CancellationToken cancellationToken)
         {
             await Process.WaitForExitAsync(cancellationToken);
@@ -223,6 +247,7 @@ internal sealed class RehearsalRun(RehearsalScript script) : IDisposable
         private void Take(string line)
         {
             if (!string.IsNullOrWhiteSpace(line)) _last = line;
+            if (ErrorWords.Any(word => line.Contains(word, StringComparison.OrdinalIgnoreCase))) FirstError ??= line;
         }
     }
 }

@@ -4,6 +4,7 @@ using Holdfast.Agent.Operations;
 using Holdfast.Agent.Peers;
 using Holdfast.Agent.Resources;
 using Holdfast.Agent.Resources.Disks;
+using Holdfast.Agent.Resources.Services;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
@@ -124,7 +125,10 @@ internal sealed class RehearsalStage(LocalNode local, ClusterOperations operatio
         try
         {
             var resources = await Task.WhenAll(role.Resources.Select(resource => SecretReferences.ResolveAsync(resource, secrets, cancellationToken)));
-            var script = new RehearsalScript(role with { Resources = [.. resources] }, local.Name.Value, await DisksAsync(role, placement, owner is not null, cancellationToken), owner is not null);
+            var script = new RehearsalScript(role with { Resources = [.. resources] }, local.Name.Value, await DisksAsync(role, placement, owner is not null, cancellationToken), owner is not null)
+            {
+                ConfigTests = await ConfigTestsAsync(role, cancellationToken),
+            };
             outcome = await new HelperClient(door) { DirectoryInHelper = RehearsalDoor.Inside }.CallAsync(RehearsalHelpers.Rehearse, script, arguments => leash.RunAsync(
                 new RunRequest
                 {
@@ -205,6 +209,20 @@ internal sealed class RehearsalStage(LocalNode local, ClusterOperations operatio
         foreach (var disk in role.Resources.Where(resource => resource.Type == "disk"))
             disks[disk.Name.Value] = (placement.IsFree || frozen) && !BlockDevices.IsImage(disk.RequiredText("device")) ? await BlockDevices.FindAsync(disk.RequiredText("device"), cancellationToken) : null;
         return disks;
+    }
+
+    private static async Task<Dictionary<string, string[]>> ConfigTestsAsync(RoleSpec role, CancellationToken stop)
+    {
+        Dictionary<string, string[]> tests = [];
+        foreach (var service in role.Resources.Where(resource => resource.Type == ServiceResourceType.TypeName))
+        {
+            var unit = await new Systemd(TimeProvider.System).TryShowAsync(ServiceResourceType.UnitOf(service)!, stop);
+            tests[service.Name.Value] = service.List(ServiceResourceType.ConfigTestKey) is [_, ..] declared
+                ? [.. declared]
+                : KnownService.Find(unit?.Id ?? "")?.Test ?? [];
+        }
+
+        return tests;
     }
 
     /// <summary>A role that is given away meanwhile comes first: the copy of its disk is let go at once.</summary>

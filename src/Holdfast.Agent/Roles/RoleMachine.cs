@@ -47,7 +47,11 @@ internal abstract record RoleInput
 
     /// <summary>It failed to start, or its probes failed.</summary>
     /// <param name="WorksElsewhere">Another node is known not to have the cause, so waiting here only delays the failover.</param>
-    internal sealed record Failed(ResourceName Resource, string Reason, bool WorksElsewhere = false) : RoleInput;
+    internal sealed record Failed(ResourceName Resource, string Reason, bool WorksElsewhere = false) : RoleInput
+    {
+        /// <summary>Gets whether it does harm while it runs here: it is stopped at once, and not restarted.</summary>
+        public bool IsFinal { get; init; }
+    }
 
     /// <summary>What the agent before left of it cannot be gone on with: it must restart, which is not counted.</summary>
     internal sealed record NotAdopted(ResourceName Resource) : RoleInput;
@@ -76,8 +80,14 @@ internal abstract record RoleInput
     /// <summary>The role is about to leave. The run handles this itself and answers with <see cref="Leave"/>.</summary>
     internal sealed record PrepareRelease : RoleInput;
 
-    /// <summary>The role shall be offline here; there is no way back at this epoch.</summary>
+    /// <summary>The role shall be offline here. Once it is, there is no way back at this epoch.</summary>
     internal sealed record Leave : RoleInput;
+
+    /// <summary>A release that is stuck was taken back (ADR 181).</summary>
+    internal sealed record Stay : RoleInput;
+
+    /// <summary>It could not be stopped, still works and is wanted again: its next start adopts the unit.</summary>
+    internal sealed record Kept(ResourceName Resource, Leash.Protocol.HeldUnit Unit) : RoleInput;
 
     /// <summary>Nothing happened; start what is due.</summary>
     internal sealed record Begin : RoleInput;
@@ -201,6 +211,9 @@ internal sealed record RoleMachine
             RoleInput.Declared declared => AfterDeclaration(declared.Spec),
             RoleInput.Closed closed => this with { GivenUp = closed.Reason, EpochClosed = true },
             RoleInput.Leave => this with { Leaving = true },
+            RoleInput.Stay => this with { Leaving = false },
+            RoleInput.Kept kept => Cells.TryGetValue(kept.Resource, out var cell)
+                ? With(kept.Resource, new(cell.Spec, OnlineState.Offline, "not stopped", false) { Held = true }) : this,
             RoleInput.Begin => this,
             _ => throw new InvalidOperationException($"Unknown input {input.GetType().Name}."),
         };
@@ -208,6 +221,9 @@ internal sealed record RoleMachine
         settled = settled.Observe();
         return input is RoleInput.Declared ? (settled, [.. ChangedInPlace(next), .. actions]) : (settled, actions);
     }
+
+    /// <summary>Whether a resource that is being stopped would be started again as it is.</summary>
+    public bool WantsBack(ResourceName name) => Cells.TryGetValue(name, out var cell) && ShouldBeUp(name, cell);
 
     /// <summary>What the owner says of the role.</summary>
     public (OnlineState State, string Reason) Summary()
@@ -274,6 +290,14 @@ internal sealed record RoleMachine
         if (Leaving) return next;
         if (Spec.Maintenance is not null) return next with { Observing = true }; // Neither tried again nor counted; when the maintenance is over, it is taken up from here.
         ResourceName? of = cell.Spec.NonCritical ? failed.Resource : null;
+        if (failed.IsFinal)
+        {
+            return next.With(failed.Resource, next.Cells[failed.Resource] with { Abandoned = true }) with
+            {
+                GivenUp = of is null ? $"{failed.Resource} failed ({failed.Reason})" : GivenUp,
+            };
+        }
+
         if (recent.Count(restart => restart.Of == of) >= Spec.Restarts.Count)
         {
             if (of is not null)
@@ -366,7 +390,7 @@ internal sealed record RoleMachine
                     actions.Add(new RoleAction.Start(name));
                     break;
                 case OnlineState.Online or OnlineState.Starting or OnlineState.Failed
-                    when !up && !(next.GivenUp is not null && !next.Leaving) && !stoodOn.Contains(name):
+                    when !up && (next.GivenUp is null || next.Leaving || cell.Abandoned) && !stoodOn.Contains(name):
                     next = next.With(name, cell with { State = OnlineState.Stopping, Reason = cell.State == OnlineState.Failed ? cell.Reason : "stopping" });
                     actions.Add(new RoleAction.Stop(name));
                     break;

@@ -54,6 +54,7 @@ internal sealed class RoleReporter
         {
             { State: OnlineState.Online, Problem: { } problem } => new(name, OnlineState.Failed, problem),
             { State: OnlineState.Online, Impairment: { } impairment } => new(name, OnlineState.Online, impairment),
+            { State: OnlineState.Stopping, StopProblem: { } why } => new(name, cell.State, why) { IsStuck = true },
             { State: OnlineState.Online, IsSettling: true } => new(name, cell.State, Settling.Reason, IsSettling: true),
             _ => new(name, cell.Abandoned ? OnlineState.Failed : cell.State, cell.Reason),
         };

@@ -1,8 +1,10 @@
+using System.Collections.Concurrent;
 using System.Threading.Channels;
 using Holdfast.Agent.Declarations;
 using Holdfast.Agent.Local;
 using Holdfast.Agent.Logs;
 using Holdfast.Agent.Resources;
+using Holdfast.Agent.Resources.DataIdentity;
 using Holdfast.Agent.Resources.Disks;
 using Holdfast.Agent.Resources.Processes;
 using Holdfast.Agent.Resources.Volumes;
@@ -27,6 +29,7 @@ internal sealed class RoleRun
     private readonly ResourceWatch _watch;
     private readonly List<HeldUnit> _held;
     private readonly Dictionary<ResourceName, ResourceRun> _runs = [];
+    private readonly ConcurrentDictionary<ResourceName, DiskResource> _disks = []; // Also read by Abandon.
     private readonly Dictionary<ResourceName, RestartBackoff> _backoffs = [];
     private readonly Channel<RoleInput> _inputs = Channel.CreateUnbounded<RoleInput>(new UnboundedChannelOptions { SingleReader = true });
     private readonly CancellationTokenSource _abandoned = new();
@@ -75,6 +78,9 @@ internal sealed class RoleRun
     /// <summary>Lets the resources prepare, then takes everything offline.</summary>
     public void Leave() => _inputs.Writer.TryWrite(new RoleInput.PrepareRelease());
 
+    /// <summary>Takes <see cref="Leave"/> back. It has no effect once everything is offline.</summary>
+    public void Stay() => _inputs.Writer.TryWrite(new RoleInput.Stay());
+
     /// <summary>The leash saw the main process of a unit of this role end.</summary>
     public void OnExit(string unit, int processId, int exitCode)
     {
@@ -89,6 +95,7 @@ internal sealed class RoleRun
     public void Abandon()
     {
         _abandoned.Cancel();
+        foreach (var disk in _disks.Values) _ = disk.ClearAfterExpiryAsync();
         _inputs.Writer.TryComplete();
         _offline.Cancel();
     }
@@ -106,6 +113,7 @@ internal sealed class RoleRun
                 continue;
             }
 
+            if (input is RoleInput.Kept kept) _held.Add(kept.Unit);
             var before = _machine;
             (_machine, var actions) = before.On(input, _context.Clock.Now);
             if (input is RoleInput.Noticed noticed) Tell(noticed);
@@ -204,7 +212,7 @@ internal sealed class RoleRun
 
         try
         {
-            return type.Create(new ResourceContext
+            var resource = type.Create(new ResourceContext
             {
                 Role = _machine.Spec, Resource = spec, Node = _context.Node, Warrant = _warrant, Leash = _context.Leash, Peers = _context.Peers, Jobs = _context.Jobs,
                 HandedOver = _handedOver && !_runs.ContainsKey(spec.Name), LogDirectory = _context.LogDirectory, Logs = _context.Logs, RunDirectory = _context.RunDirectory, Time = _context.Time, Logger = _context.Logger,
@@ -214,6 +222,8 @@ internal sealed class RoleRun
                 Replicas = _context.Replicas,
                 Tell = (kind, message) => Tell(kind, spec.Name, message), Logins = _context.Logins, Secrets = _context.Secrets, Databases = _context.Databases, IsVolumeInUse = _context.IsVolumeInUse, Migrations = _context.Migrations, WriteBacks = _context.WriteBacks, DeviceClaims = _context.DeviceClaims, Abandoned = _abandoned.Token, ReportWaiting = reason => _inputs.Writer.TryWrite(new RoleInput.Waiting(spec.Name, reason)),
             });
+            if (resource is DiskResource disk) _disks[spec.Name] = disk;
+            return resource;
         }
         catch (Exception exception)
         {
@@ -255,7 +265,9 @@ internal sealed class RoleRun
 
                     if (resource.ProcessId != 0) _inputs.Writer.TryWrite(new RoleInput.Launched(name, resource.ProcessId));
                     await resource.UntilReadyAsync(linked.Token);
+                    if (await StopsStrayDatabaseAsync(run, linked.Token)) return;
                     await _watch.UntilReadyAsync(run, linked.Token);
+                    if (run.Spec.Probes.Length > 0 && await StopsStrayDatabaseAsync(run, linked.Token)) return;
                 }
                 catch (OperationCanceledException) when (limit.IsCancellationRequested && !stopped.IsCancellationRequested)
                 {
@@ -271,6 +283,7 @@ internal sealed class RoleRun
             run.IsSettling = held is null && Settling.AppliesTo(run.Spec);
             _inputs.Writer.TryWrite(new RoleInput.CameOnline(name, run.IsSettling));
             _ = _context.DataGuard?.WatchAsync(Spec.Name, run.Spec, (kind, text) => Tell(kind, name, text), stopped);
+            if (_context.DataGuard is { } guard && DataGuard.IsProgram(run.Spec)) _ = WatchPlacesAsync(guard, run);
             while (!await _watch.WatchAsync(run, run.Changed, stopped))
             {
             }
@@ -291,6 +304,33 @@ internal sealed class RoleRun
             _inputs.Writer.TryWrite(new RoleInput.Failed(name, exception.Message.TrimEnd('.'), WorksElsewhere: local));
         }
     }
+
+    private async Task<bool> StopsStrayDatabaseAsync(ResourceRun run, CancellationToken cancellationToken)
+    {
+        if (_context.DataGuard is not { } guard
+            || await guard.FindStrayDatabaseAsync(Spec, run.Spec, cancellationToken) is not { } problem) return false;
+        FailForGood(run, problem);
+        return true;
+    }
+
+    private async Task WatchPlacesAsync(DataGuard guard, ResourceRun run)
+    {
+        try
+        {
+            FailForGood(run, await guard.WatchPlacesAsync(() => Spec, run.Spec, run.Stop.Token));
+        }
+        catch (OperationCanceledException)
+        {
+            // The resource stops.
+        }
+        catch (Exception error)
+        {
+            Tell("resource.problem", run.Spec.Name, $"The data of {run.Spec.Name} cannot be checked: {error.Message}");
+        }
+    }
+
+    private void FailForGood(ResourceRun run, string reason) =>
+        _inputs.Writer.TryWrite(new RoleInput.Failed(run.Spec.Name, reason, WorksElsewhere: true) { IsFinal = true });
 
     /// <summary>Cancels a start that takes longer than it may by the present declaration.</summary>
     private async Task LimitAsync(ResourceRun run, CancellationTokenSource limit, CancellationToken over)
@@ -328,6 +368,7 @@ internal sealed class RoleRun
             }
             catch (Exception exception)
             {
+                if (await TryKeepAsync(name, run)) return;
                 Tell("resource.stop-failed", name, $"{name} could not be taken offline: {exception.Message} Retrying.");
                 _inputs.Writer.TryWrite(new RoleInput.StopFailed(name, exception.Message.TrimEnd('.')));
                 try
@@ -339,6 +380,23 @@ internal sealed class RoleRun
                     return;
                 }
             }
+        }
+    }
+
+    /// <summary>Gives up the stop of a resource that is wanted again, if it still works.</summary>
+    private async Task<bool> TryKeepAsync(ResourceName name, ResourceRun run)
+    {
+        if (!_machine.WantsBack(name)) return false;
+        try
+        {
+            var units = (await _context.Leash.GetStateAsync(_abandoned.Token)).Units;
+            var held = Array.Find(units, unit => unit.Unit == UnitOf(Spec, name) && unit.Kind == KindOf(run.Spec));
+            return held is not null && await run.Resource.TryAdoptAsync(held, _abandoned.Token)
+                && _inputs.Writer.TryWrite(new RoleInput.Kept(name, held));
+        }
+        catch (Exception)
+        {
+            return false; // Whatever it was, the stop is repeated and reports its own error.
         }
     }
 

@@ -28,6 +28,7 @@ internal sealed partial class RoleRunner(
     private static readonly TimeSpan FencePause = TimeSpan.FromMilliseconds(20);
     private readonly Dictionary<RoleName, RoleRun> _runs = [];
     private readonly HashSet<RoleName> _releasing = [];
+    private readonly HashSet<RoleName> _takenBack = [];
     private readonly HashSet<RoleName> _straying = [];
     private readonly Dictionary<RoleName, (RoleStatus Status, long Revision)> _reported = [];
     private readonly TakeoverClock _takeovers = new();
@@ -178,6 +179,7 @@ internal sealed partial class RoleRunner(
             if (placement.Value.Phase == PlacementPhase.Assigned)
             {
                 if (run is null && AwaitsVolume(view, spec)) continue;
+                if (!_stopping && _releasing.Contains(name) && _takenBack.Add(name)) run?.Stay();
                 if (run is null) Begin(view, spec, placement.Value, incarnation, leaving: _stopping);
                 else if (run.Spec != spec) run.Declare(spec);
             }
@@ -199,6 +201,7 @@ internal sealed partial class RoleRunner(
     private void Release(RoleName name, RoleRun run, long incarnation, CancellationToken cancellationToken)
     {
         if (_releasing.Add(name)) _ = ReleaseAsync(name, run, incarnation, cancellationToken);
+        else if (_takenBack.Remove(name)) run.Leave(); // The first release still waits for it.
     }
 
     private RoleRun Begin(ClusterView view, RoleSpec spec, Placement placement, long incarnation, bool leaving)
@@ -269,6 +272,7 @@ internal sealed partial class RoleRunner(
             lock (_runs)
             {
                 _releasing.Remove(name);
+                _takenBack.Remove(name);
                 if (_runs.TryGetValue(name, out var present) && ReferenceEquals(present, run)) Forget(name);
             }
 

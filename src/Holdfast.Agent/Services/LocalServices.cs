@@ -1,17 +1,16 @@
-using System.Net;
-using System.Text.RegularExpressions;
 using Holdfast.Agent.Events;
 using Holdfast.Agent.Peers;
 using Holdfast.Agent.Resources.Processes;
 using Holdfast.Agent.Resources.Services;
 using Holdfast.Cluster.Naming;
+using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Agent.Services;
 
 /// <summary>Inspects and disables this node's services that belong to no role yet.</summary>
-internal sealed partial class LocalServices(NodeName node, TimeProvider time, EventJournal journal)
+internal sealed class LocalServices(NodeName node, TimeProvider time, EventJournal journal)
 {
-    private static readonly TimeSpan ListLimit = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ProbeLimit = TimeSpan.FromSeconds(5);
 
     public async Task<PeerService> InspectAsync(string service, CancellationToken cancellationToken)
     {
@@ -32,8 +31,13 @@ internal sealed partial class LocalServices(NodeName node, TimeProvider time, Ev
         return new(
             unit.Id,
             isInUse ? [.. facts.Triggers, unit.Id] : [],
-            await FindListenersAsync(unit, cancellationToken)
-        );
+            await ServiceListeners.FindAsync(unit, time, cancellationToken)
+        )
+        {
+            Setup = await ServiceSurvey.ReadSetupAsync(unit, [], _ => false, cancellationToken),
+            CommandProbe = await TryProbeAsync(unit, cancellationToken),
+            IsGated = ServiceGates.ListUnits().Contains(unit.Id),
+        };
     }
 
     /// <summary>Returns the service as it was before.</summary>
@@ -67,20 +71,15 @@ internal sealed partial class LocalServices(NodeName node, TimeProvider time, Ev
     private static HoldfastException Unsuitable(string cause) =>
         new(ErrorKind.Invalid, "service.unsuitable", $"A role cannot run this service: {cause}");
 
-    private async Task<string[]> FindListenersAsync(ServiceUnit unit, CancellationToken cancellationToken)
+    /// <summary>Returns the known probe of a running service, if it passes.</summary>
+    private async Task<CommandProbe?> TryProbeAsync(ServiceUnit unit, CancellationToken cancellationToken)
     {
-        string[] options = ["--no-header", "--listening", "--tcp", "--numeric", "--processes"];
-        var sockets = unit.IsActive ? await Tool.RunAsync("ss", options, ListLimit, time, cancellationToken) : null;
+        if (!unit.IsActive || KnownService.Find(unit.Id)?.Probe is not { } probe)
+            return null;
+        string[] command = ["-u", probe.User, "--", .. probe.Command];
         return
-        [
-            .. from socket in Listener().Matches(sockets?.Output ?? "")
-            where socket.Groups["pid"].Captures.Any(pid => Systemd.Contains(unit, pid.Value) == true)
-            let address = socket.Groups["address"].Value.Replace("*", "0.0.0.0", StringComparison.Ordinal)
-            where IPEndPoint.TryParse(address, out _)
-            select address,
-        ];
+            await Tool.RunAsync("runuser", command, ProbeLimit, time, cancellationToken) is { ExitCode: 0, Errors: "" }
+            ? probe
+            : null;
     }
-
-    [GeneratedRegex(@"^LISTEN +\d+ +\d+ +(?<address>\S+) (?:.*?pid=(?<pid>\d+))+", RegexOptions.Multiline)]
-    private static partial Regex Listener();
 }

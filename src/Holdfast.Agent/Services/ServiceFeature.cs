@@ -30,6 +30,7 @@ internal sealed class ServiceFeature(NodeContext node, OperationsFeature operati
 
     public void MapEndpoints(NodeRoutes routes)
     {
+        OwnerComparison.MapEndpoints(routes, node.Name);
         routes.Map(ServiceApi.Inspect, (http, request) => InspectAsync(request, http.RequestAborted));
         routes.Map(ServiceApi.Disable, (http, request) => DisableAsync(request, http.RequestAborted));
         foreach (var path in (string[])[InspectPath, DisablePath])
@@ -55,13 +56,19 @@ internal sealed class ServiceFeature(NodeContext node, OperationsFeature operati
                 .Cluster.Situation()
                 .View.Nodes.Values.Where(one => one.Value is { Kind: NodeKind.Member, Intent: not NodeIntent.Evicted })
                 .Select(one => one.Value.Name.Value);
-        return ServiceProposal.Of(
+        var proposal = ServiceProposal.Of(
             await Task.WhenAll(
                 nodes
                     .Distinct()
                     .Select(async name => (name, await RunOnAsync(name, InspectPath, request, cancellationToken)))
             )
         );
+        return operations.Cluster.Format >= ServiceResourceType.NewKeysFormat
+            ? proposal
+            : proposal with
+            {
+                CommandProbe = null,
+            };
     }
 
     private async Task<string> DisableAsync(ServiceRequest request, CancellationToken cancellationToken)

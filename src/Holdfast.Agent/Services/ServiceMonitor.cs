@@ -3,6 +3,7 @@ using Holdfast.Agent.Resources.Services;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Planning;
+using Holdfast.Cluster.Roles;
 using Holdfast.Store;
 using Holdfast.Store.Registry;
 
@@ -19,8 +20,10 @@ internal sealed class ServiceMonitor(
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan SurveyInterval = TimeSpan.FromSeconds(30);
 
     private readonly Systemd _systemd = new(time);
+    private (NodeServices Result, long At, List<RoleSpec> Roles)? _survey;
     private List<ServiceProblem> _lastFound = [];
 
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -84,11 +87,14 @@ internal sealed class ServiceMonitor(
                 );
         }
 
+        var survey = await SurveyAsync(view, cancellationToken);
+        found.AddRange(survey.Problems);
+
         // A unit that is being stopped is briefly active without its grant, so a change has to be seen twice.
         var isConfirmed = found.SequenceEqual(_lastFound);
         _lastFound = found;
         if (isConfirmed)
-            await PublishAsync(found, cancellationToken);
+            await PublishAsync(new([.. found]) { Setups = survey.Setups }, cancellationToken);
 
         // A role or node that cannot be read may still need its gates.
         var isViewComplete = view.Unreadable.Values.All(record => record is { Role: null, Node: null });
@@ -97,18 +103,35 @@ internal sealed class ServiceMonitor(
         return await gates.RemoveAsync(stale, [.. inUse.OfType<string>()], cancellationToken) && isConfirmed;
     }
 
-    private async Task PublishAsync(List<ServiceProblem> problems, CancellationToken cancellationToken)
+    private async Task<NodeServices> SurveyAsync(ClusterView view, CancellationToken cancellationToken)
+    {
+        var roles = view.Roles.Values.Select(role => role.Value).Where(role => view.MayOwn(role, node)).ToList();
+        if (
+            _survey is var (result, at, known)
+            && time.GetElapsedTime(at) < SurveyInterval
+            && known.SequenceEqual(roles)
+        )
+            return result;
+        _survey = (await new ServiceSurvey(node, time).ReadAsync(roles, cancellationToken), time.GetTimestamp(), roles);
+        return _survey.Value.Result;
+    }
+
+    private async Task PublishAsync(NodeServices report, CancellationToken cancellationToken)
     {
         var (view, key) = (feed.Current!.View, RegistryKeys.Services + node.Value);
-        var known = view.Services.TryGetValue(node, out var stored) ? stored.Value.Problems : [];
+        var known = view.Services.TryGetValue(node, out var stored) ? stored.Value : new([]);
         var unreadable = view.Unreadable.GetValueOrDefault(key);
-        if (unreadable is null && known.SequenceEqual(problems))
+        if (
+            unreadable is null
+            && known.Problems.SequenceEqual(report.Problems)
+            && known.Setups.SequenceEqual(report.Setups)
+        )
             return;
         try
         {
             var outcome = await registry.PutAsync(
                 key,
-                new NodeServices([.. problems]),
+                report,
                 RegistryJson.Default.NodeServices,
                 unreadable?.Revision ?? stored.Revision,
                 cancellationToken
@@ -121,7 +144,7 @@ internal sealed class ServiceMonitor(
             return; // The next round tries again.
         }
 
-        foreach (var problem in problems.Except(known))
+        foreach (var problem in report.Problems.Except(known.Problems))
             journal.Add("service.problem", $"{problem.Message} {problem.Hint}", problem.Role);
     }
 }

@@ -1,5 +1,6 @@
 using System.Net;
 using Holdfast.Agent.Peers;
+using Holdfast.Cluster.Nodes;
 using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Agent.Services;
@@ -30,6 +31,11 @@ internal static class ServiceProposal
             );
         var triggers = nodes.SelectMany(node => node.Service.ToDisable.SkipLast(1)).Distinct();
         notes.AddRange(triggers.Select(trigger => $"{trigger} activates {unit}, and is disabled with it."));
+        var setups = nodes
+            .Where(node => node.Service.Setup is not null)
+            .Select(node => (node.Node, node.Service.Setup!));
+        if (ServiceDifferences.Describe([.. setups]) is { } differences)
+            notes.Add($"{differences} {ServiceDifferences.Hint}");
         if (nodes.Count > 1)
             notes.Add($"The files of {unit} do not move with the role. Keep data that changes on a shared disk.");
         return new(
@@ -37,7 +43,15 @@ internal static class ServiceProposal
             [.. nodes.Where(node => node.Service.ToDisable.Count > 0).Select(node => node.Node)],
             probe?.ToString(),
             notes
-        );
+        )
+        {
+            CommandProbe = nodes
+                .Where(node => node.Service.Listeners.Count > 0 || node.Service.CommandProbe is not null)
+                .Select(node => node.Service.CommandProbe)
+                .OrderBy(passed => passed is not null) // One running node without it is enough to give it up.
+                .FirstOrDefault(),
+            GatedOn = [.. nodes.Where(node => node.Service.IsGated).Select(node => node.Node)],
+        };
     }
 
     private static bool IsWildcard(IPEndPoint socket) =>

@@ -20,4 +20,7 @@ public enum DataKind
 
     /// <summary>The IDs of the vaults that a job has used at its location.</summary>
     JobVault,
+
+    /// <summary>Where a program keeps its data: see <see cref="DataPlaces"/>.</summary>
+    DataPlaces,
 }

@@ -78,6 +78,11 @@ public static class DataProblems
                 Compare("vault", $"node {node} finds"),
                 "Mount the right storage, or refill the new vault with 'holdfast vault copy' before you accept it."
             ),
+            DataKind.DataPlaces => (
+                $"to use a disk of its role, as it did before, but on node {node} it writes to "
+                    + string.Join(" and ", found.Except(record.Ids)),
+                "Correct its configuration on that node, and then move the role there or restart it."
+            ),
             _ => (
                 $"data in {(record.Ids.IsEmpty ? record.Location : string.Join(" and ", record.Ids.Except(found)))}, "
                     + $"but node {node} finds a blank image or none",

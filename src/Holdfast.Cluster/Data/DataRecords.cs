@@ -72,13 +72,13 @@ public static class DataRecords
 
     /// <summary>
     /// Returns the records that a copy of the configuration must include. Those of jobs are left out, because a
-    /// recovery may put a copy of a vault in its place.
+    /// recovery may put a copy of a vault in its place. Those of programs only repeat what their disks say.
     /// </summary>
     public static IEnumerable<DataRecord> ExpectedData(this ClusterView view)
     {
         var stored =
             from record in view.Data.Values.Select(one => one.Value)
-            where record.Kind is not (DataKind.Database or DataKind.JobVault)
+            where record.Kind is not (DataKind.Database or DataKind.JobVault or DataKind.DataPlaces)
             let resource = view.FindResource(record.Role, record.Resource)
             select resource is null ? null : view.ExpectedData(record.Role, resource);
         return stored.Concat(view.Replicated().Select(role => view.ExpectedDatabase(role.Name))).OfType<DataRecord>();

@@ -6,13 +6,14 @@ namespace Holdfast.Cluster.Data;
 /// <summary>Compares the IDs that a node found with a record (ADR 141). No IDs means no data.</summary>
 public static class DataRules
 {
-    private const int MaxVaultIds = 32;
+    private const int MaxIds = 32;
 
     /// <summary>
     /// A guest needs all of its images. Otherwise one known ID is enough, because vaults come and go.
     /// </summary>
     public static bool Matches(this DataRecord record, ImmutableArray<string> found) =>
-        record.Ids.IsEmpty ? !found.IsEmpty
+        record.Kind == DataKind.DataPlaces ? DataPlaces.Match(record, found)
+        : record.Ids.IsEmpty ? !found.IsEmpty
         : record.Kind == DataKind.DiskImages ? record.Ids.All(found.Contains)
         : record.Ids.Intersect(found, StringComparer.OrdinalIgnoreCase).Any();
 
@@ -31,7 +32,7 @@ public static class DataRules
         if (found.All(record.Ids.Contains))
             return earlier is null ? record : record with { Mismatches = others };
         var ids = found.Union(record.Ids, StringComparer.OrdinalIgnoreCase);
-        var kept = record.Kind == DataKind.Vaults ? ids.Take(MaxVaultIds) : ids;
+        var kept = record.Kind is DataKind.Vaults or DataKind.DataPlaces ? ids.Take(MaxIds) : ids;
         return record with { Ids = [.. kept], Mismatches = others };
     }
 
@@ -41,7 +42,7 @@ public static class DataRules
     /// <param name="keep">Whether the recorded data stays valid too.</param>
     public static DataRecord? Accept(this DataRecord record, ImmutableArray<string> found, bool keep)
     {
-        if (found.IsEmpty)
+        if (found.IsEmpty || (record.Kind == DataKind.DataPlaces && !keep))
             return null;
         var next = record with { Ids = keep ? [.. found.Union(record.Ids)] : found, ForeignId = null };
         return next with { Mismatches = next.Mismatches.RemoveAll(mismatch => next.Matches(mismatch.Found)) };

@@ -25,6 +25,8 @@ public static class DataUpkeep
                 : record;
 
         var role = view.Roles[record.Role.Role].Value;
+        if (record.Kind == DataKind.DataPlaces)
+            return DataPlaces.HasDisk(role) ? record : null;
         if (role.WriteBack?.Find(resource.Name.Value) is not { IsChanged: true, Order: var order })
             return record;
         return record.Recovery == RecoveryOf(role, order) ? record : AfterWriteBack(record, role, order, order.Uuid);

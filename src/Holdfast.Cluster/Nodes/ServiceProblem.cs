@@ -1,19 +1,38 @@
+using System.Text.Json.Serialization;
+using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Roles;
 
 namespace Holdfast.Cluster.Nodes;
 
-/// <summary>A problem with a role's systemd unit that does not stop the role.</summary>
+/// <summary>A problem with a role's service or program that does not stop the role.</summary>
 public sealed record ServiceProblem(string Role, string Message, string Hint)
 {
-    /// <summary>What the possible owners of a role have reported, each problem once.</summary>
+    public const string Difference = "difference";
+    public const string Unreachable = "unreachable";
+
+    /// <summary>Gets <c>difference</c> or <c>unreachable</c>; null if the cluster lacks control of it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Kind { get; init; }
+
+    /// <summary>What follows from a role's declaration and its possible owners' reports, each problem once.</summary>
     public static IEnumerable<ServiceProblem> Of(ClusterView view, RoleSpec role) =>
-        view
-            .Services.Where(report =>
+        Of(
+            role,
+            from report in view.Services
+            where
                 view.MayOwn(role, report.Key)
                 && view.Nodes.GetValueOrDefault(report.Key).Value is { Intent: not NodeIntent.Evicted }
-            )
-            .SelectMany(report => report.Value.Value.Problems)
-            .Where(problem => problem.Role == role.Name.Value)
+            select (report.Key, report.Value.Value)
+        );
+
+    public static IEnumerable<ServiceProblem> Of(
+        RoleSpec role,
+        IEnumerable<(NodeName Node, NodeServices Report)> reports
+    ) =>
+        Launchers
+            .ProblemsOf(role)
+            .Concat(reports.SelectMany(one => one.Report.Problems).Where(problem => problem.Role == role.Name.Value))
+            .Concat(ServiceDifferences.Of(role, reports))
             .Distinct();
 }

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Holdfast.Cluster.Naming;
+using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Planning.Rules;
 using Holdfast.Cluster.Roles;
 
@@ -25,6 +26,8 @@ internal static class RoleRequests
         var role = Require(view, name);
         var judgement = LeaseJudgement.Of(view, seen);
         RequireNoMaintenance(view, role.Spec, seen.Wall);
+        if (to is not null && to == role.Placement.Value.Owner && IsStuck(role, judgement))
+            return TakeBack(role, judgement, seen.Wall);
         var owner = RequireMovable(role, judgement);
         if (to is { } named && !view.Nodes.ContainsKey(named))
         {
@@ -99,6 +102,31 @@ internal static class RoleRequests
             details: new(SuggestedAction.EndMaintenance(mode.OfCluster ? "cluster" : $"role:{role.Name.Role}")));
     }
 
+    private static bool IsStuck(RoleState role, LeaseJudgement judgement) =>
+        role is { IsWantedOnline: true, IsInstance: false, IsReplicated: false, Status.GivenUp: false }
+        && role.Placement.Value is { Phase: PlacementPhase.Releasing } placement
+        && judgement.FateOfOwner(placement) is null
+        && role.Status.Resources.Any(resource => resource.IsStuck);
+
+    /// <summary>The epoch stays. If the stop has ended meanwhile, the leash refuses that epoch (ADR 181).</summary>
+    private static PlanStep.Place TakeBack(RoleState role, LeaseJudgement judgement, DateTimeOffset wall)
+    {
+        var owner = role.Placement.Value.Owner!.Value;
+        if (judgement[owner].Record?.Intent == NodeIntent.Draining)
+            throw new HoldfastException(ErrorKind.Conflict, "node.not-eligible",
+                $"{role.Name} cannot stay on {owner}, which is being drained.",
+                $"End the drain first: holdfast node resume {owner}");
+        if (!CandidateRanking.IsPossible(role.Spec, owner))
+            throw NotEligible(role.Name, $"{owner} is no longer a possible owner of {role.Name}.");
+
+        var because = Because.Of("take-back", $"{role.Name} could not be stopped on {owner}, and stays there.");
+        var next = role.Placement.Value with
+        {
+            Phase = PlacementPhase.Assigned, Kind = ChangeKind.PlannedMove, Target = null, HandedOver = false,
+        };
+        return new(next.Remembering(because, wall), role.Placement.Revision, LostOwner: null, because);
+    }
+
     private static NodeName RequireMovable(RoleState role, LeaseJudgement judgement)
     {
         if (role.Spec.Mode == RoleMode.Everywhere)
@@ -116,6 +144,9 @@ internal static class RoleRequests
         return placement switch
         {
             { Phase: PlacementPhase.Failed } => throw NotOnline(role, "exceeded its failover limit", $"Fix the cause, then: holdfast role start {role.Name}"),
+            _ when IsStuck(role, judgement) => throw NotOnline(role, $"cannot be stopped on {placement.Owner}",
+                $"See 'holdfast role show {role.Name}'. To keep it there: "
+                    + $"holdfast role move {role.Name} --to {placement.Owner}"),
             { Phase: PlacementPhase.Releasing } => throw NotOnline(role, $"is being taken offline on {placement.Owner}", "Try again when it is online."),
             { Phase: PlacementPhase.Released } => throw NotOnline(role, "has no owner yet", $"'holdfast role explain {role.Name}' shows why."),
             _ when judgement.FateOfOwner(placement) is { } fate => throw NotOnline(role, $"lost its owner ({fate.Evidence})", "Failover is in progress; try again when it is online."),

@@ -29,7 +29,12 @@ public enum OnlineState
 /// <param name="Reason">Why it is in this state, one sentence.</param>
 /// <param name="IsSettling">See <see cref="Settling"/>. It needs no record format: older builds may ignore it.</param>
 public sealed record ResourceStatus(ResourceName Name, OnlineState State, string Reason,
-    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool IsSettling = false);
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool IsSettling = false)
+{
+    /// <summary>Gets whether an attempt to stop it has failed. Older builds may ignore this too.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsStuck { get; init; }
+}
 
 /// <summary>What the owner of a role last said of it: key <c>status/{role}</c>.</summary>
 public sealed record RoleStatus

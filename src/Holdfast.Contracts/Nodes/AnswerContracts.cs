@@ -32,6 +32,9 @@ public sealed record FailureOutlook(IReadOnlyList<string> Down, string Store, IR
     /// <summary>In a larger cluster there are so many pairs that a node would think about them for minutes; any two can be asked about by name.</summary>
     public const int MostNodesForPairs = 16;
 
+    /// <summary>Gets the roles that would move to a node on which their services differ.</summary>
+    public IReadOnlyList<string>? Differing { get; init; }
+
     /// <summary>Gets the replicated databases that would be online, but whose commits would wait for a standby.</summary>
     public IReadOnlyList<string> WritesBlocked { get => field ?? []; init; } = [];
 }

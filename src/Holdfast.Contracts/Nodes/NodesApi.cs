@@ -18,7 +18,10 @@ public static class NodesApi
         new(Group, "POST /nodes/{node}/resume", Controls, [], "Resumes a node so that it can receive roles.");
 
     public static Contract<Done> Drain =>
-        new(Group, "POST /nodes/{node}/drain", Controls, [], "Drains a node by moving all its roles to other nodes.");
+        new(Group, "POST /nodes/{node}/drain", Controls, [], "Drains a node by moving all its roles to other nodes.")
+        {
+            Query = [RoleApi.EndProcesses],
+        };
 
     public static Contract<Done> Evict =>
         new(Group, "POST /nodes/{node}/evict", Deletes, [NodeEvict], "Evicts a node from the cluster.");

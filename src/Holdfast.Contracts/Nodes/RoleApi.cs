@@ -10,6 +10,10 @@ public static class RoleApi
 {
     private static readonly ApiGroup Group = new(ApiArea.Cluster, ApiServers.All);
 
+    /// <summary>Gets the query parameter of the operations that move roles.</summary>
+    public static (string Name, string Meaning) EndProcesses =>
+        ("endProcesses", "Set to true to end the processes that use a role's disk and belong to no role.");
+
     public static Contract<IReadOnlyList<RoleSummary>> List =>
         new(Group, "/roles", "Lists roles.") { Query = [LogApi.OutputParameter] };
 
@@ -26,14 +30,20 @@ public static class RoleApi
         new(Group, "/roles/{role}/standby", "Lists a role's standby nodes with estimated failover times.");
 
     public static Contract<MoveRequest, Done> Move =>
-        new(Group, "POST /roles/{role}/move", Controls, [], "Moves a role to another node.");
+        new(Group, "POST /roles/{role}/move", Controls, [], "Moves a role to another node, or takes a stuck move back.")
+        {
+            Query = [EndProcesses],
+        };
 
     public static Contract<Done> Start => new(Group, "POST /roles/{role}/start", Controls, [], "Starts a role.");
 
     public static Contract<Done> Stop => new(Group, "POST /roles/{role}/stop", Controls, [], "Stops a role.");
 
     public static Contract<Done> Failback =>
-        new(Group, "POST /roles/{role}/failback", Controls, [], "Fails a role back to its preferred owner.");
+        new(Group, "POST /roles/{role}/failback", Controls, [], "Fails a role back to its preferred owner.")
+        {
+            Query = [EndProcesses],
+        };
 
     public static Contract<Done> Stay =>
         new(Group, "POST /roles/{role}/stay", Controls, [], "Declines failback and keeps a role on its current owner.");

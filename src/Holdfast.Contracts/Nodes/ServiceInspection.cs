@@ -10,4 +10,11 @@ public sealed record ServiceInspection(
     IReadOnlyList<string> DisableOn,
     string? Probe,
     IReadOnlyList<string> Notes
-);
+)
+{
+    /// <summary>Gets a probe that suits the service better than <see cref="Probe"/>.</summary>
+    public CommandProbe? CommandProbe { get; init; }
+
+    /// <summary>Gets the nodes on which only a role can start it.</summary>
+    public IReadOnlyList<string>? GatedOn { get; init; }
+}

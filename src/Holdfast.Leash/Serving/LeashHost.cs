@@ -52,7 +52,7 @@ internal sealed class LeashHost
         var suspender = new Suspender(shell);
         var guard = Guard(shell, suspender, out var revokes, out var revoker);
         if (_settings.WatchdogDevice is { } device) guard.Feed(shell.Watchdog = Watchdog.Open(device)); // It runs as soon as it is open, so the guard stands before.
-        var commands = new UnitCommand(isolation, LeashSettings.ScopeOf(_settings.RunDirectory), roleGroup?.JoinCommand ?? "");
+        var commands = new UnitCommand(isolation, LeashSettings.ScopeOf(_settings.RunDirectory), roleGroup);
         _processes = new ProcessUnits(shell, commands, isolation, revokes);
         revoker.Revoked = _processes.Revoked;
         var addresses = new AddressUnits(shell, revokes);

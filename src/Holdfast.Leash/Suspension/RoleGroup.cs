@@ -18,9 +18,33 @@ internal sealed class RoleGroup : IDisposable
     private RoleGroup(string directory, int lockDescriptor, int freezeDescriptor) =>
         (_directory, _lock, _freeze) = (directory, lockDescriptor, freezeDescriptor);
 
-    /// <summary>Gets a shell command that moves the shell into the group, or exits.</summary>
-    public string JoinCommand =>
-        $"echo 0 >'{_directory.Replace("'", "'\\''", StringComparison.Ordinal)}/cgroup.procs' || exit 125; ";
+    /// <summary>Gets how many tasks one role may have; null without a limit.</summary>
+    private long? TaskLimit { get; init; }
+
+    /// <summary>Returns a shell command that moves the shell into the group, or exits.</summary>
+    /// <param name="role">With a task limit, each role has a child group, which stays until the leash ends.</param>
+    public string JoinCommand(string role)
+    {
+        var path = TaskLimit is null ? _directory : $"{_directory}/role-{role}";
+        var group = $"'{path.Replace("'", "'\\''", StringComparison.Ordinal)}'";
+        var create = TaskLimit is { } most
+            ? $"[ -d {group} ] || mkdir -p {group}; echo {most} >{group}/pids.max; "
+            : "";
+        return $"{create}echo 0 >{group}/cgroup.procs || exit 125; ";
+    }
+
+    /// <summary>Undoes what would keep the next leash from starting. For a sweep.</summary>
+    public static void ReleaseTaskReserve()
+    {
+        try
+        {
+            TaskReserve.Release(OwnGroup());
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            // Without cgroups, no reserve was set.
+        }
+    }
 
     /// <summary>Creates the group. Logs the cause and returns null when the machine does not allow it.</summary>
     public static RoleGroup? TryCreate()
@@ -42,7 +66,7 @@ internal sealed class RoleGroup : IDisposable
             var held = TryLock(directory);
             var freeze = held < 0 ? -1 : Libc.Open($"{directory}/cgroup.freeze", Libc.O_WRONLY);
             if (freeze >= 0)
-                return new(directory, held, freeze);
+                return new(directory, held, freeze) { TaskLimit = TaskReserve.TrySet(parent, directory) };
 
             var error = Libc.LastError;
             Libc.close(held);
@@ -77,7 +101,9 @@ internal sealed class RoleGroup : IDisposable
         var root = Array.Find(Hierarchies, path => File.Exists($"{path}/cgroup.controllers"));
         var own = File.ReadLines("/proc/self/cgroup")
             .FirstOrDefault(line => line.StartsWith("0::", StringComparison.Ordinal));
-        return root is null || own is null ? throw new IOException("cgroup v2 is not mounted.") : root + own[3..];
+        return root is null || own is null
+            ? throw new IOException("cgroup v2 is not mounted.")
+            : root + own[3..].TrimEnd('/');
     }
 
     /// <summary>A leash locks its group, so an unlocked one was left by a leash that was killed.</summary>
@@ -97,6 +123,8 @@ internal sealed class RoleGroup : IDisposable
             return;
         try
         {
+            foreach (var role in Directory.GetDirectories(directory))
+                Directory.Delete(role);
             Directory.Delete(directory);
         }
         catch (IOException)

@@ -1,12 +1,12 @@
 using Holdfast.Leash.Native;
 using Holdfast.Leash.Protocol;
 using Holdfast.Leash.Serving;
+using Holdfast.Leash.Suspension;
 
 namespace Holdfast.Leash.Units;
 
 /// <summary>Builds the chains of programs that units are made of. The README of this project draws them.</summary>
-/// <remarks><c>joinGroup</c> is the shell command that moves a role's process into the roles' cgroup.</remarks>
-internal sealed class UnitCommand(Isolation isolation, string scope, string joinGroup = "")
+internal sealed class UnitCommand(Isolation isolation, string scope, RoleGroup? roles = null)
 {
     /// <summary>
     /// The init of a unit. It forks the main command, which waits for the leash's word; tells the leash that it stands; and ends
@@ -90,7 +90,7 @@ internal sealed class UnitCommand(Isolation isolation, string scope, string join
         return ["env", "-C", directory ?? "/", .. options, .. carriers.SelectMany(carrier => new[] { "-u", carrier }), .. rename];
     }
 
-    private string JoinGroup(string unit) => unit.StartsWith('@') ? "" : joinGroup;
+    private string JoinGroup(string unit) => unit.StartsWith('@') ? "" : roles?.JoinCommand(unit.Split('/')[0]) ?? "";
 
     private static string Carrier(int index) => $"HOLDFAST_GIVEN_{index}";
 

@@ -42,6 +42,21 @@ public static class ProcessFiles
     public static bool HasOpen(int process, string path) =>
         Identify(path) is { } file && LinksOf(process).Any(link => Identify(link) == file);
 
+    /// <summary>Returns the major and minor number of a path's file system, or null.</summary>
+    public static string? DeviceOf(string path) => Identify(path) is { } file ? $"{file.Major}:{file.Minor}" : null;
+
+    /// <summary>Whether a process has this process's root directory, unlike one in a container.</summary>
+    public static bool HasOwnRoot(int process) => Identify($"/proc/{process}/root") == Identify("/");
+
+    /// <summary>Lists the files that a process has open, and its working directory.</summary>
+    public static IEnumerable<UsedFile> FilesOf(int process) =>
+        from link in LinksOf(process)
+        let name = Path.GetFileName(link)
+        where name != "root"
+        let target = Try(() => new FileInfo(link).LinkTarget)
+        where Path.IsPathRooted(target)
+        select new UsedFile(target, DeviceOf(link), IsDirectory: name == "cwd", IsWritable(link));
+
     /// <summary>Kills the children of this process, including those that a native library has started.</summary>
     public static void KillChildren()
     {
@@ -55,7 +70,7 @@ public static class ProcessFiles
             _ = LibC.kill(id, Kill);
     }
 
-    internal static string? MountNamespaceOf(string process) =>
+    public static string? MountNamespaceOf(string process) =>
         Try(() => new FileInfo($"/proc/{process}/ns/mnt").LinkTarget);
 
     public static string Read(string process, string file) =>
@@ -71,6 +86,14 @@ public static class ProcessFiles
             .Select(info => $"fd/{Path.GetFileName(info)}")
             .Concat(["cwd", "root"])
             .Select(link => $"/proc/{process}/{link}");
+
+    // The mode of a descriptor's link shows how the file was opened.
+    private static bool IsWritable(string link)
+    {
+        const int NoFollow = 0x100;
+        return LibC.statx(LibC.AtCurrentDirectory, link, NoFollow, LibC.BasicStats, out var status) == 0
+            && ((UnixFileMode)status.Mode).HasFlag(UnixFileMode.UserWrite);
+    }
 
     private static (uint Major, uint Minor, ulong Inode)? Identify(string path) =>
         LibC.statx(LibC.AtCurrentDirectory, path, CachedAttributes, 0, out var status) == 0

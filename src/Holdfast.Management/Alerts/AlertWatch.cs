@@ -23,6 +23,7 @@ internal sealed partial class AlertWatch(AgentLink agent, AlertService alerts, C
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan LongInterval = TimeSpan.FromSeconds(30);
     private readonly RecoveringRoles _recovering = new();
+    private readonly DownRoles _down = new();
     private readonly InvalidPolicies _invalid = new();
     private long? _looked;
     private long? _evaluated;
@@ -76,7 +77,8 @@ internal sealed partial class AlertWatch(AgentLink agent, AlertService alerts, C
 
         var failures = await agent.CallAsync(ClusterApi.ListFailures.With("pairs", false), cancellationToken);
         var recovering = _recovering.Observe(cluster, alerts.State.Alerts.Values, time.GetElapsedTime(0));
-        var signals = ClusterSignals.Of(cluster, failures, IsBound).AddRange(recovering);
+        var signals = ClusterSignals.Of(cluster, failures, IsBound)
+            .AddRange(_down.Observe(cluster, time.GetElapsedTime(0))).AddRange(recovering);
         await TellAsync(ClusterSignals.Source, signals, cancellationToken);
         var guests = VmSignals.Of(cluster.Roles, hasOwnTriggers: true);
         if (!guests.IsEmpty && !await format.IsReachedAsync(cancellationToken, VmSignals.SinceFormat)) guests = VmSignals.Of(cluster.Roles, hasOwnTriggers: false);

@@ -10,9 +10,8 @@ internal sealed class LivenessSignal : IDisposable
 {
     private static readonly TimeSpan Grace = TimeSpan.FromMinutes(1);
 
-    private readonly PosixSignalRegistration _ignoring = PosixSignalRegistration.Create(
-        PosixSignal.SIGHUP,
-        signal => signal.Cancel = true
+    private readonly PosixSignalRegistration _ignoring = PosixSignalRegistration.Create(PosixSignal.SIGHUP, signal =>
+        signal.Cancel = true
     );
 
     public void Dispose() => _ = EndLaterAsync();

@@ -35,6 +35,9 @@ internal static class WhatIfCommand
             table.Row(string.Join(", ", failure.Down), failure.Store, Phrases.OrNothing(failure.Moves.Count > 3 ? $"{failure.Moves.Count} roles" : string.Join(", ", failure.Moves)), Phrases.OrNothing(string.Join(", ", offline)));
         }
         table.Write(report.Out, report.Palette, report.Width);
+        foreach (var failure in map.Where(one => one is { Down.Count: 1, Differing.Count: > 0 }))
+            report.Warn($"If {failure.Down[0]} fails, {string.Join(", ", failure.Differing!)} would move to a node "
+                + $"whose set-up differs. See: holdfast what-if --down {failure.Down[0]}");
         if (map.Count > FailureOutlook.MostNodesForPairs) report.Line("Pairs of nodes are not listed for a cluster of this size. To check one: holdfast what-if --down a,b");
     }
 }

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.DryRuns;
+using Holdfast.Cli.Roles;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Formatting;
 using Holdfast.Contracts.Nodes;
@@ -35,9 +36,19 @@ internal static class DeleteCommand
     {
         var role = Arguments.Role();
         var yes = Confirmation.Option();
-        return new Verb("delete", "Stop a role and delete it.", "holdfast role delete web") { role, yes }
+        var (wait, timeout) = (Arguments.Wait(), Arguments.Timeout());
+        return new Verb("delete", "Stop a role and delete it.", "holdfast role delete web") { role, yes, wait, timeout }
             .Destructive()
-            .Does((run, cancellationToken) => DeleteAsync(run, [run.Get(role)], [], [], yes, cancellationToken));
+            .Does(async (run, cancellationToken) =>
+            {
+                var name = run.Get(role);
+                var before = run.Get(wait) && !run.IsDryRun
+                    ? await run.Agent.CallAsync(RoleApi.Get.At(name), cancellationToken)
+                    : null;
+                await DeleteAsync(run, [name], [], [], yes, cancellationToken);
+                if (before is not null)
+                    await DeletionWait.UntilGoneAsync(run, before, run.Get(timeout), cancellationToken);
+            });
     }
 
     private static async Task DeleteAsync(Invocation run, IReadOnlyList<string> roles, IReadOnlyList<string> syncs, IReadOnlyList<string> policies, Option<bool> yes, CancellationToken cancellationToken)

@@ -41,6 +41,8 @@ internal static class RolePreviews
         RequireOnline(role);
         if (target is not null)
             NodePreviews.Find(cluster, target);
+        if (role.Phase == PlacementPhase.Releasing && target == role.Owner)
+            return [$"Would start {Describe(role)} there again, if it cannot be stopped."];
 
         var candidates = (await agent.CallAsync(RoleApi.Explain.At(name), stop)).Candidates;
         var hint = $"'holdfast role explain {name}' shows why.";

@@ -1,6 +1,7 @@
 using Holdfast.Cli.Clusters;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.DryRuns;
+using Holdfast.Cli.Roles;
 using Holdfast.Cli.Upgrades;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Client;
@@ -42,11 +43,14 @@ internal static class NodeCommands
         var yes = Confirmation.Option();
         var verb = new Verb(act, description, $"holdfast node {act} b") { node };
         if (question is not null) verb.Add(yes);
+        var end = act == "drain" ? BusyDisks.Option() : null;
+        if (end is not null) verb.Add(end);
         if (preview is not null) verb.Destructive((run, stop) => preview(run.Agent, run.Get(node), stop));
         return verb.Does(async (run, cancellationToken) =>
         {
             if (question is not null) Confirmation.Ask(run, yes, string.Format(null, question, run.Get(node)));
-            run.Report.Done(await run.Agent.CallAsync(contract().At(run.Get(node)), cancellationToken));
+            run.Report.Done(await BusyDisks.CallAsync(
+                run, end, contract().At(run.Get(node)), call => run.Agent.CallAsync(call, cancellationToken)));
         });
     }
 }

@@ -52,8 +52,9 @@ internal static class CreateRoleCommand
             var found = request is null
                 ? null
                 : await run.Agent.CallAsync(ServiceApi.Inspect, request, cancellationToken);
-            string[] probes = !run.Has(probe) && found?.Probe is { } target
-                ? [$"tcp:{target}"]
+            var proposed = run.Has(probe) ? null : found?.CommandProbe;
+            string[] probes = proposed is not null ? [$"command:{string.Join(' ', proposed.Command)}"]
+                : !run.Has(probe) && found?.Probe is { } target ? [$"tcp:{target}"]
                 : [.. (run.Get(probe) ?? []).Where(one => one != "none")];
             var inUse = found?.DisableOn is [_, ..] nodes ? $"{found.Unit} on {string.Join(", ", nodes)}" : null;
             var declaration = Declare(run.Get(process));
@@ -68,7 +69,8 @@ internal static class CreateRoleCommand
                 throw new HoldfastException(ErrorKind.Conflict, "role.exists", $"Role '{role}' already exists.", $"See 'holdfast role show {role}'; change it with 'holdfast apply'.");
             }
 
-            run.Report.WarnAll(found?.Notes ?? []);
+            string[] warnings = [.. (found?.Notes ?? []).Union(plan.Warnings ?? [])];
+            run.Report.WarnAll(warnings);
             if (found is not null && !run.Json)
                 run.Report.Line($"Probe: {(probes is [] ? "none; a hang goes unnoticed" : string.Join(", ", probes))}");
             if (run.IsDryRun)
@@ -89,6 +91,7 @@ internal static class CreateRoleCommand
             }
 
             var applied = await ApplyCommand.ApplyAsync(run.Agent, declaration, dryRun: false, cancellationToken);
+            run.Report.WarnAll([.. (applied.Warnings ?? []).Except(warnings)]);
             if (run.Get(wait)) await RoleWait.UntilAsync(run, [role], $"Creating role {role}…", run.Get(timeout), r => r?.State == "online", before: null, cancellationToken, r => RoleWatch.Overruled(r, DesiredState.Online));
             run.Report.Result(applied, _ =>
             {
@@ -103,7 +106,8 @@ internal static class CreateRoleCommand
                 var (type, properties) = command is null
                     ? ("service", new YamlMap().AddUnlessNull("service", found?.Unit))
                     : ("process", new YamlMap().Add("command", CommandWords.Split(command)));
-                properties.AddUnlessNull("user", run.Get(user));
+                if (command is null) properties.AddUnlessNull("probe-user", proposed?.User);
+                else properties.AddUnlessNull("user", run.Get(user));
                 if (command is not null || found is not null)
                     resources.Add(type, ResourceYaml.Of(type, properties, run.Has(address) ? ["address"] : [], probes));
                 return new YamlMap().Add("roles", new YamlMap().Add(role, new YamlMap()

@@ -1,3 +1,4 @@
+using System.CommandLine;
 using Holdfast.Cli.Clusters;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.DryRuns;
@@ -17,23 +18,32 @@ internal static class MoveCommand
     public static Verb Create()
     {
         var role = Arguments.Role();
-        var to = Arguments.Text("--to", "The target node. The default is the best eligible node.", "NODE");
+        var to = Arguments.Text(
+            "--to", "The target node. The default is the best eligible node. The owner takes a stuck move back.", "NODE"
+        );
         var wait = Arguments.Wait();
         var timeout = Arguments.Timeout();
-        return new Verb("move", "Move a role to another node, stopping it first. For a replicated database, this is a switchover. A virtual machine migrates live.", "holdfast role move web", "holdfast role move web --to b --wait") { role, to, wait, timeout }
+        var end = BusyDisks.Option();
+        return new Verb("move", "Move a role to another node, stopping it first. For a replicated database, this is a switchover. A virtual machine migrates live.", "holdfast role move web", "holdfast role move web --to b --wait")
+            { role, to, wait, timeout, end }
             .Destructive((run, stop) => RolePreviews.MoveAsync(run.Agent, run.Get(role), NodeName.Normalize(run.Get(to)), stop))
-            .Does((run, cancellationToken) => RunAsync(run, run.Get(role), NodeName.Normalize(run.Get(to)), run.Get(wait) ? run.Get(timeout) : null, cancellationToken));
+            .Does((run, cancellationToken) => RunAsync(
+                run, run.Get(role), NodeName.Normalize(run.Get(to)), run.Get(wait) ? run.Get(timeout) : null,
+                cancellationToken, end));
     }
 
     /// <param name="wait">How long to wait until it is online there; null not to wait.</param>
-    public static async Task RunAsync(Invocation run, string name, string? target, TimeSpan? wait, CancellationToken cancellationToken)
+    public static async Task RunAsync(
+        Invocation run, string name, string? target, TimeSpan? wait, CancellationToken cancellationToken,
+        Option<bool>? end = null)
     {
         var present = wait is not null ? (await run.Agent.CallAsync(RoleApi.Get.At(name), cancellationToken)).Summary : null;
         var before = present is null ? default : Epoch.Parse(present.Epoch);
         var database = present?.Health is not null ? await SwitchoverNotes.FindDatabaseAsync(run, name, cancellationToken) : null;
         // The first watch compiles code here and in the agent. That must not compete with the move for the processor.
         if (wait is not null) await StatusStream.FirstAsync(run, cancellationToken);
-        var done = await run.Agent.CallAsync(RoleApi.Move.At(name), new MoveRequest(target), cancellationToken);
+        var done = await BusyDisks.CallAsync(
+            run, end, RoleApi.Move.At(name), move => run.Agent.CallAsync(move, new(target), cancellationToken));
         RoleSummary? last = null;
         if (wait is { } limit) await RoleWait.UntilAsync(run, [name], done.Message, limit, r => HasMoved(last = r, before, target), before, cancellationToken, r => MigrationFailure(r, present!) ?? Missed(r, before, target));
         var notes = database is null ? "" : await SwitchoverNotes.DescribeAsync(run, database, cancellationToken);

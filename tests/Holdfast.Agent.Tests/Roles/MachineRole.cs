@@ -102,7 +102,7 @@ internal sealed class MachineRole(RoleSpec spec, params string[]? held)
         throw new InvalidOperationException("The machine does not come to rest.");
     }
 
-    private MachineRole Take(RoleInput input)
+    internal MachineRole Take(RoleInput input)
     {
         (Machine, ImmutableArray<RoleAction> actions) = Machine.On(input, Now);
         Asked = string.Join(' ', actions.Select(action => action switch

@@ -1,3 +1,4 @@
+using Holdfast.Agent.Roles;
 using Holdfast.Cluster.Roles;
 using static Holdfast.Agent.Tests.Roles.MachineRole;
 
@@ -54,6 +55,30 @@ public sealed class RoleMachineTests
 
         Assert.Equal((OnlineState.Stopping, "stopping disk (/srv is busy)"), role.Machine.Summary());
         Assert.True(role.WentOffline("disk").Machine.IsOffline);
+    }
+
+    [Fact]
+    public void A_move_that_is_taken_back_adopts_the_disk_and_starts_the_rest_again()
+    {
+        var role = Online(Of("db:disk", "disk")).Leave().WentOffline("db").StopFailed("disk", "/srv is busy");
+        Assert.False(role.Machine.WantsBack(new("disk")));
+
+        Assert.Equal("", role.Take(new RoleInput.Stay()).Asked);
+
+        Assert.True(role.Machine.WantsBack(new("disk")));
+        Assert.Equal("+disk", role.Take(new RoleInput.Kept(new("disk"), null!)).Asked);
+        Assert.Equal("+db", role.CameOnline("disk").Asked);
+    }
+
+    [Fact]
+    public void A_database_beside_its_disk_is_stopped_at_once_and_not_restarted()
+    {
+        var role = new MachineRole(Of("db:disk", "disk")).Begin().CameOnline("disk");
+
+        Assert.Equal("-db", role.Take(new RoleInput.Failed(new("db"), "elsewhere") { IsFinal = true }).Asked);
+
+        Assert.Equal("", role.WentOffline("db").Asked);
+        Assert.NotNull(role.Machine.GivenUp);
     }
 
     [Fact]

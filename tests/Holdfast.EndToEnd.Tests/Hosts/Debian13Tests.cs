@@ -8,5 +8,8 @@ public sealed class Debian13Tests(Debian13Tests.Trixie lab, ITestOutputHelper ou
     : DebianHostTests(lab, output),
         IClassFixture<Debian13Tests.Trixie>
 {
+    [RootFact]
+    public Task A_quadlet_container_is_fenced() => RunsOnOneNodeAsync("A Quadlet container");
+
     public sealed class Trixie() : DebianLab("trixie");
 }

@@ -4,6 +4,7 @@
 #   lab.sh run DIRECTORY ROOT PACKAGE    prints "ready", and ends the hosts when its standard input closes
 #   lab.sh enter DIRECTORY HOST SCRIPT   runs a script on a host, or on "client"
 #
+# All hosts see one disk as /dev/sdb.
 # Everything is in unnamed namespaces without a route out. reboot(2) ends only its own host, which then boots again.
 set -euo pipefail
 self=$(readlink -f "$0")
@@ -41,13 +42,25 @@ serve() {
   ip link add br0 address 02:00:00:00:00:50 up type bridge
   ip address add 10.0.0.50/24 dev br0
   install_package "$root" "$package" >&2 </dev/null
+  truncate --size 1G "$work/disk"
   for name in a b c; do
+    attach_disk "$name"
     mount_root "$name" "$work/installed/upper:$root"
     configure "$name" "10.0.0.$((number++))"
     keep_booting "$name" >&2 &
   done
   echo ready
   cat >/dev/null
+}
+
+# Each host has its own device for the shared disk, so that they share no page cache.
+attach_disk() { # attach_disk NAME
+  local device held
+  device=$(losetup --find --show "$work/disk")
+  # shellcheck disable=SC2034 # It stays open, so the device is detached only when the lab ends.
+  exec {held}<"$device"
+  losetup --detach "$device"
+  echo "$device" >"$work/$1.disk"
 }
 
 mount_root() { # mount_root NAME LOWER
@@ -100,6 +113,7 @@ boot() {
   mount -t cgroup2 cgroup2 /sys/fs/cgroup
   exec systemd-nspawn --quiet --directory="$work/$1/root" --machine="$1" --register=no --keep-unit \
     --network-bridge=br0 --bind-ro="${self%/tests/*}:/mnt/checkout" --link-journal=no --timezone=off \
+    --bind="$(<"$work/$1.disk"):/dev/sdb" --bind="$(<"$work/$1.disk")" --system-call-filter='@keyring bpf' \
     --resolv-conf=off --capability=CAP_IPC_LOCK --console=passive --boot systemd.show_status=false
 }
 

@@ -161,6 +161,23 @@ public sealed class SourceTests
             recovering.Observe(Cluster() with { Roles = [role] }, [alert], TimeSpan.FromSeconds(second)).Count > 0;
     }
 
+    [Fact]
+    public void A_role_that_stays_down_is_reported_whatever_its_phase()
+    {
+        var (down, online) = (new DownRoles(), Cluster().Roles[0]);
+        var stopping = online with { State = "stopping", Phase = PlacementPhase.Releasing };
+
+        Assert.Empty(Signals(0, stopping));
+        Assert.Empty(Signals(40, online with { State = "starting" }));
+        Assert.Contains($"--to {online.Owner}", Assert.Single(Signals(50, stopping)).Hint);
+        Assert.Empty(Signals(55, online));
+        Assert.Empty(Signals(60, stopping));
+        Assert.Empty(Signals(200, stopping with { Desired = DesiredState.Offline }));
+
+        List<AlertSignal> Signals(int second, RoleSummary role) =>
+            down.Observe(Cluster() with { Roles = [role] }, TimeSpan.FromSeconds(second));
+    }
+
     private static ThingCompliance Thing(ComplianceState state) => new() { Name = "/srv", Kind = default, Policy = "gold", Key = "tree:/srv", State = state, RtoState = ComplianceState.Unknown, ProofState = ComplianceState.Unknown, Sentence = "Why." };
 
     private static NodeStatus Node(string name, string state) => new(name, NodeKind.Member, true, false, "", state, NodeIntent.Active, 1, 0, []);

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Diagnostics;
 using Holdfast.Agent.Recoveries;
 using Holdfast.Agent.Resources;
+using Holdfast.Agent.Resources.Processes;
 using Holdfast.Agent.Resources.Recoveries;
 using Holdfast.Cluster.Roles;
 using Holdfast.Management.Tests.Service;
@@ -73,7 +74,7 @@ public sealed class RecoveryDirectoryTests : IDisposable
             Restore
         );
 
-        Assert.Equal(isExempt, DirectoryUsers.IsInService(cgroups, usage.ExemptUnits));
+        Assert.Equal(isExempt, ProcessOwners.IsInService(cgroups, usage.ExemptUnits));
     }
 
     [Fact]

@@ -68,7 +68,7 @@ internal sealed partial class DataGuard(NodeName node, IClusterStore store, Clus
     {
         if (
             ResourceData.KindByType.GetValueOrDefault(resource.Type) is not { } kind
-            || kind is DataKind.Database or DataKind.JobVault
+            || kind is DataKind.Database or DataKind.JobVault or DataKind.DataPlaces
         )
             return;
 

@@ -36,11 +36,11 @@ internal static class ResourceData
             ["iscsi-target"] = null,
             ["snapshot-vm"] = null,
 
-            // Only the program knows its data.
-            ["process"] = null,
-            ["script"] = null,
-            ["service"] = null,
-            ["ocf"] = null,
+            // Only the program knows its data, but its open files show where that is.
+            ["process"] = DataKind.DataPlaces,
+            ["script"] = DataKind.DataPlaces,
+            ["service"] = DataKind.DataPlaces,
+            ["ocf"] = DataKind.DataPlaces,
 
             // They have no data besides their configuration.
             ["ip-address"] = null,

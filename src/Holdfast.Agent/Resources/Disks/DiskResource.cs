@@ -67,6 +67,7 @@ internal sealed partial class DiskResource(ResourceContext context, string tag) 
         {
             await ClaimAsync(header, path, ClaimState.Claimed, cancellationToken);
             await MountAsync(header, path, fileSystem, new(Target, Options(fileSystem), tag), cancellationToken);
+            FindMount();
         }
         finally
         {
@@ -80,7 +81,7 @@ internal sealed partial class DiskResource(ResourceContext context, string tag) 
     public async Task OfflineAsync(CancellationToken cancellationToken)
     {
         if (IsHeld) await _worker.StopAsync();
-        await context.Leash.UnmountAsync(context.Unit, cancellationToken).AsEffectOf("stop-failed", $"{Target} could not be unmounted");
+        await UnmountAsync(cancellationToken);
         try
         {
             await ReleaseAsync(cancellationToken);
@@ -101,7 +102,7 @@ internal sealed partial class DiskResource(ResourceContext context, string tag) 
 
     public async Task<string?> CheckAsync(CancellationToken cancellationToken) =>
         IsBypassed ? null
-        : MountTable.At(Target) is not { } mount ? $"{Target} is no longer mounted"
+        : FindMount() is not { } mount ? $"{Target} is no longer mounted"
         : Attachment.Check() is { } unreachable ? unreachable
         : await _lock.CheckAsync(mount.Device, cancellationToken) is { } taken ? taken
         : mount.IsReadOnly && !Options("").Split(',').Contains("ro") ? $"the kernel remounted {Target} read-only; the disk or file system may be damaged"

@@ -13,6 +13,9 @@ namespace Holdfast.Agent.Resources.Disks;
 internal sealed class DiskResourceType : IResourceType
 {
     public const string TypeName = "disk";
+    public const string ForceUnmountKey = "force-unmount";
+
+    private const int ForceUnmountFormat = 5;
 
     public string Name => TypeName;
 
@@ -31,6 +34,9 @@ internal sealed class DiskResourceType : IResourceType
             "When to check ext2, ext3 and ext4 before mounting: when-dirty (the default), always or never. Dirty means marked as damaged, due by mount count, or not cleanly unmounted and without a journal.", InPlace: true),
         new("fence", PropertyShape.Text, Required: false,
             "How a lost owner is fenced before failover. reservation: require SCSI or NVMe persistent reservations. operator: wait for 'holdfast node confirm-down'. power: use the fence device set with 'holdfast node set NODE power=…'. lease: rely on the owner's leash; a hung kernel or a paused virtual machine can then still write and corrupt the disk. The default is reservation where the disk supports it, otherwise operator.", InPlace: true),
+        new(ForceUnmountKey, PropertyShape.Text, Required: false,
+            "Whether a stop ends the processes that use the disk and belong to no role. The default is yes.",
+            InPlace: true),
     ];
 
     /// <summary>Whether, after an owner was lost, a role with this disk must wait for an operator's word (leases rule 15).</summary>
@@ -46,8 +52,11 @@ internal sealed class DiskResourceType : IResourceType
     /// <summary>Whether a lost owner is switched off for this disk.</summary>
     public static bool FencedByPower(ResourceSpec disk) => disk.Text("fence") is "power";
 
-    public IEnumerable<(string Key, int Format)> NewerKeysOf(ResourceSpec resource) =>
-        DiskSource.Of(resource) is DiskSource.Iscsi ? [("device: iscsi://", IscsiDisk.SinceFormat)] : [];
+    public IEnumerable<(string Key, int Format)> NewerKeysOf(ResourceSpec resource)
+    {
+        if (DiskSource.Of(resource) is DiskSource.Iscsi) yield return ("device: iscsi://", IscsiDisk.SinceFormat);
+        if (resource.Text(ForceUnmountKey) is not null) yield return (ForceUnmountKey, ForceUnmountFormat);
+    }
 
     public IEnumerable<SpecProblem> Validate(RoleSpec role, ResourceSpec resource)
     {
@@ -55,6 +64,10 @@ internal sealed class DiskResourceType : IResourceType
         foreach (var problem in ResourceProperties.CheckAbsolutePath(role, resource, "target")) yield return problem;
         foreach (var problem in ResourceProperties.CheckChoice(role, resource, "fsck", "when-dirty", "always", "never")) yield return problem;
         foreach (var problem in ResourceProperties.CheckChoice(role, resource, "fence", "reservation", "operator", "power", "lease")) yield return problem;
+
+        if (resource.Text(ForceUnmountKey) is { } force && Booleans.Parse(force) is null)
+            yield return new(
+                ResourceProperties.PathOf(role, resource, ForceUnmountKey), $"is '{force}'; it must be yes or no.");
 
         var source = DiskSource.Of(resource);
         if (source is DiskSource.Replicated)

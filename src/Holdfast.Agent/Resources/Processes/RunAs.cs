@@ -19,7 +19,7 @@ public sealed record RunAs(string User, string? Directory, string[] Environment)
 
     /// <summary>Reads it from a declaration, without the variables that refer to secrets.</summary>
     public static RunAs Of(ResourceSpec resource, NodeName node) => new(
-        resource.Text("user") ?? DefaultUser,
+        resource.Text("user") ?? resource.Text(Services.ServiceResourceType.ProbeUserKey) ?? DefaultUser,
         resource.Text("directory"),
         [$"HOLDFAST_NODE={node}", .. EnvironmentValues.LiteralsOf(resource).Select(variable => $"{variable.Key}={variable.Value}")]);
 

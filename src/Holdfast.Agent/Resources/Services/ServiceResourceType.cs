@@ -1,6 +1,8 @@
 using Holdfast.Cluster.Naming;
+using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
+using Holdfast.Linux.Accounts;
 
 namespace Holdfast.Agent.Resources.Services;
 
@@ -8,6 +10,12 @@ namespace Holdfast.Agent.Resources.Services;
 internal sealed class ServiceResourceType : IResourceType
 {
     public const string TypeName = "service";
+    public const string ConfigFilesKey = "config-files";
+    public const string ConfigTestKey = "config-test";
+    public const string ProbeUserKey = "probe-user";
+
+    /// <summary>The record format that has all keys but <c>service</c> and <c>check-interval</c>.</summary>
+    public const int NewKeysFormat = 5;
 
     internal static readonly TimeSpan DefaultCheckInterval = TimeSpan.FromSeconds(2);
 
@@ -29,7 +37,38 @@ internal sealed class ServiceResourceType : IResourceType
             "The interval between status checks, from 100ms to 1h. The default is 2s.",
             InPlace: true
         ),
+        new(
+            ConfigFilesKey,
+            PropertyShape.Phrases,
+            Required: false,
+            "Further files and directories that must be the same on all possible owners.",
+            InPlace: true
+        ),
+        new(
+            ServiceSetup.AcceptKey,
+            PropertyShape.Phrases,
+            Required: false,
+            "The files and directories that may differ between possible owners, and the words package and account.",
+            InPlace: true
+        ),
+        new(
+            ConfigTestKey,
+            PropertyShape.List,
+            Required: false,
+            "The command with which a rehearsal checks the configuration, as root. Common services have a default.",
+            InPlace: true
+        ),
+        new(
+            ProbeUserKey,
+            PropertyShape.Text,
+            Required: false,
+            "The account that runs the command probes. The default is nobody.",
+            InPlace: true
+        ),
     ];
+
+    public IEnumerable<(string Key, int Format)> NewerKeysOf(ResourceSpec resource) =>
+        resource.Properties.Keys.Except(["service", "check-interval"]).Select(key => (key, NewKeysFormat));
 
     /// <summary>The unit that a resource names; null for other types.</summary>
     public static string? UnitOf(ResourceSpec resource) =>
@@ -66,6 +105,22 @@ internal sealed class ServiceResourceType : IResourceType
         var (shortest, longest) = (TimeSpan.FromMilliseconds(100), TimeSpan.FromHours(1));
         foreach (var problem in ResourceProperties.CheckDuration(role, resource, "check-interval", shortest, longest))
             yield return problem;
+        foreach (var file in resource.Phrases(ConfigFilesKey).Where(file => !IsPlainPath(file)))
+            yield return new(
+                ResourceProperties.PathOf(role, resource, ConfigFilesKey),
+                $"'{file}' is not the absolute path of a file or directory."
+            );
+        var accepted = resource.Phrases(ServiceSetup.AcceptKey).Except([ServiceSetup.Package, ServiceSetup.Account]);
+        foreach (var part in accepted.Where(part => !IsPlainPath(part)))
+            yield return new(
+                ResourceProperties.PathOf(role, resource, ServiceSetup.AcceptKey),
+                $"'{part}' is neither an absolute path, nor the word package or account."
+            );
+        if (resource.Properties.ContainsKey(ConfigTestKey) && resource.List(ConfigTestKey).IsEmpty)
+            yield return new(
+                ResourceProperties.PathOf(role, resource, ConfigTestKey),
+                "is empty; give the program and its arguments."
+            );
         if (ServiceRules.WhyInvalid(resource.Text("service") ?? "") is { } invalid)
             yield return new(path, invalid);
         else if (role.Resources.Any(other => other != resource && UnitOf(other) == UnitOf(resource)))
@@ -83,11 +138,21 @@ internal sealed class ServiceResourceType : IResourceType
         var (facts, problem) = await LoadAsync(name, context.Node, cancellationToken);
         if (facts is not null)
             problem = WhyRefused(name, facts, role, context);
+        if (problem is null && resource.Text(ProbeUserKey) is { } user && Account.Find(user) is null)
+            return
+            [
+                new(
+                    ResourceProperties.PathOf(role, resource, ProbeUserKey),
+                    $"node {context.Node} has no account '{user}'; create it there or name another."
+                ),
+            ];
         return problem is null ? [] : [new(ResourceProperties.PathOf(role, resource, "service"), problem)];
     }
 
     public IResource Create(ResourceContext context) =>
         new ServiceResource(context, ResourceDigest.Of(this, context.Resource));
+
+    private static bool IsPlainPath(string text) => text is ['/', _, ..] && !text.Any(char.IsControl);
 
     internal static string? WhyRefused(string name, ServiceFacts facts, RoleSpec role, NodeCheckContext context)
     {

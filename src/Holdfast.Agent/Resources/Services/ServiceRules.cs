@@ -1,3 +1,5 @@
+using Holdfast.Cluster.Nodes;
+
 namespace Holdfast.Agent.Resources.Services;
 
 /// <summary>Decides whether a role can run a unit. Pure.</summary>
@@ -5,28 +7,9 @@ internal static class ServiceRules
 {
     private const string UseOwnUnit = "Use a unit whose ExecStart= runs the server itself, with User= for its account.";
 
-    private static readonly string[] Shells = ["sh", "bash", "dash", "env"];
+    private const string UseQuadlet = "For a container, use Podman Quadlet: see the guide 'Run containers in a role'.";
 
-    // These ask another daemon to run the work, or move it into a control group of its own.
-    private static readonly string[] Launchers =
-    [
-        "docker",
-        "docker-compose",
-        "podman",
-        "podman-compose",
-        "nerdctl",
-        "ctr",
-        "lxc",
-        "lxc-start",
-        "incus",
-        "machinectl",
-        "virsh",
-        "systemctl",
-        "systemd-run",
-        "dockerd",
-        "containerd",
-        "libvirtd",
-    ];
+    private static readonly string[] Shells = ["sh", "bash", "dash", "env"];
 
     public static bool IsEssential(string name) =>
         name is "holdfast.service" or "holdfast-roles.service" or "dbus.service" or "systemd-journald.service";
@@ -66,7 +49,7 @@ internal static class ServiceRules
                 parts.Count > 0 ? $"Use {string.Join(" or ", parts)} instead." : UseOwnUnit
             );
         if (unit.Commands.Select(LauncherOf).FirstOrDefault(name => name is not null) is { } launcher)
-            return ($"uses {launcher} to run its work outside its own control group", UseOwnUnit);
+            return ($"uses {launcher} to run its work outside its own control group", $"{UseOwnUnit} {UseQuadlet}");
         return facts.MainProcessIsOutside ? ("has its main process outside its own control group", UseOwnUnit) : null;
     }
 
@@ -111,8 +94,8 @@ internal static class ServiceRules
     }
 
     private static string? LauncherOf(string[] words) =>
-        words.Contains("--cgroups=split")
-            ? null // Podman then keeps the container in the unit's control group.
+        Launchers.StaysInside(words)
+            ? null
             : (Shells.Contains(Path.GetFileName(words[0])) ? words : words[..1])
                 .Select(word => Path.GetFileName(word))
                 .FirstOrDefault(name => Launchers.Contains(name));

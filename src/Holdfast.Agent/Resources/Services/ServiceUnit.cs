@@ -7,7 +7,8 @@ internal sealed partial class ServiceUnit(string description)
 {
     public const string Properties =
         "Id,LoadState,ActiveState,SubState,Result,UnitFileState,Slice,Type,ExecStart,ExecMainStatus,MainPID,"
-        + "PIDFile,InvocationID,Job,ConsistsOf,TriggeredBy,Requires,Wants,Before,After";
+        + "PIDFile,InvocationID,Job,ConsistsOf,TriggeredBy,Requires,Wants,Before,After,"
+        + "FragmentPath,SourcePath,DropInPaths,EnvironmentFiles,User,Group,DynamicUser";
 
     private readonly ILookup<string, string> _values = description
         .Split('\n')
@@ -41,6 +42,10 @@ internal sealed partial class ServiceUnit(string description)
     /// <summary>Gets the words of each <c>ExecStart=</c> line. systemd does not show their quoting.</summary>
     public IEnumerable<string[]> Commands =>
         _values["ExecStart"].Select(line => Arguments().Match(line).Groups[1].Value.Split(' '));
+
+    /// <summary>Gets the files of <c>EnvironmentFile=</c>.</summary>
+    public IEnumerable<string> EnvironmentFiles =>
+        _values["EnvironmentFiles"].Select(line => line.Split(" (ignore_errors=")[0]);
 
     public string this[string property] => _values[property].FirstOrDefault("");
 

@@ -11,7 +11,7 @@ internal static class GuestSettings
 {
     // Changing either default would change the hardware of existing guests, and break their migration in an upgrade.
     public const string DefaultMachine = "pc-q35-7.2";
-    public const string DefaultCpuModel = "Westmere";
+    public const string DefaultCpuModel = CpuModels.Baseline;
     public const string GuestAgentKey = "guest-agent";
     public const string GuestAgentTimeoutKey = "guest-agent-timeout";
     public const string CdRomKey = "cdrom";

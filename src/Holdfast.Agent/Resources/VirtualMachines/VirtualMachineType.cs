@@ -41,11 +41,15 @@ internal sealed partial class VirtualMachineType : IResourceType
         ),
         RecoveryKey.Choice("accel", "The accelerator: kvm (the default) or tcg (emulation).", "kvm", "tcg"),
         new(
-            "cpu-model",
-            $"The processor model, which every owner must support. The default is {GuestSettings.DefaultCpuModel}."
+            CpuModelChoice.Key,
+            "The processor model, which every owner must support, and any flags after commas, as in "
+                + "Haswell-v4,+pcid,hv-relaxed. A new VM records the best model that its possible owners have."
         )
         {
-            Requirement = text => CpuModel().IsMatch(text) ? null : "a name from 'qemu-system-x86_64 -cpu help'",
+            Requirement = text =>
+                CpuModel().IsMatch(text)
+                    ? null
+                    : "a name from 'qemu-system-x86_64 -cpu help', and any flags after commas",
         },
         new("machine", $"The machine type, with its qemu version. The default is {GuestSettings.DefaultMachine}.")
         {
@@ -141,8 +145,12 @@ internal sealed partial class VirtualMachineType : IResourceType
 
     public IEnumerable<(string Key, int Format)> NewerKeysOf(ResourceSpec resource) =>
         from key in HardwareKeys.Concat(InPlaceKeys)
-        where key.SinceFormat is not null && resource.Text(key.Name) is not null
-        select (key.Name, key.SinceFormat!.Value);
+        let text = resource.Text(key.Name)
+        let format = key.Name == CpuModelChoice.Key && text?.Contains(',', StringComparison.Ordinal) == true
+            ? CpuModelChoice.FlagsFormat
+            : key.SinceFormat
+        where format is not null && text is not null
+        select (key.Name, format.Value);
 
     public IEnumerable<SpecProblem> Validate(RoleSpec role, ResourceSpec resource)
     {
@@ -159,7 +167,7 @@ internal sealed partial class VirtualMachineType : IResourceType
         );
     }
 
-    public Task<IReadOnlyList<SpecProblem>> CheckOnNodeAsync(
+    public async Task<IReadOnlyList<SpecProblem>> CheckOnNodeAsync(
         RoleSpec role,
         ResourceSpec resource,
         NodeCheckContext context,
@@ -169,8 +177,24 @@ internal sealed partial class VirtualMachineType : IResourceType
         var problems = CheckHost(resource, context.Node)
             .Concat(VmKeys.RequireBridge(resource, context.Node))
             .Concat(CheckFiles("disks", ImageChecks.CheckDisk))
-            .Concat(CheckFiles(GuestSettings.CdRomKey, ImageChecks.CheckCdRom));
-        return Task.FromResult<IReadOnlyList<SpecProblem>>(RecoveryResourceType.AsProblems(role, resource, problems));
+            .Concat(CheckFiles(GuestSettings.CdRomKey, ImageChecks.CheckCdRom))
+            .ToList();
+
+        // A role stays editable after an older node has joined.
+        var isKnown =
+            context.Present?.PossibleOwners.SequenceEqual(role.PossibleOwners) == true
+            && Known(CpuModelChoice.Key).SequenceEqual(resource.Phrases(CpuModelChoice.Key))
+            && Known("accel").SequenceEqual(resource.Phrases("accel"));
+        if (
+            problems.Count == 0
+            && !isKnown
+            && resource.Text(CpuModelChoice.Key) is { } model
+            && await CpuModelChoice.FindObstacleAsync(resource, cancellationToken) is { } obstacle
+        )
+            problems.Add(
+                (CpuModelChoice.Key, $"is {model}, which node {context.Node} cannot run ({obstacle}); name another.")
+            );
+        return RecoveryResourceType.AsProblems(role, resource, problems);
 
         // A file that the role already uses is not read: its first bytes are the guest's, and its storage may be down.
         IEnumerable<(string, string)> CheckFiles(string key, Func<string, NodeName, string?> check) =>
@@ -275,7 +299,7 @@ internal sealed partial class VirtualMachineType : IResourceType
     [GeneratedRegex(@"^[0-9a-f][02468ace](:[0-9a-f]{2}){5}\z", RegexOptions.IgnoreCase)]
     private static partial Regex UnicastMac();
 
-    [GeneratedRegex(@"^[A-Za-z0-9][A-Za-z0-9_.-]{0,63}\z")]
+    [GeneratedRegex(@"^[A-Za-z0-9][A-Za-z0-9_.-]{0,63}(,[+-]?[a-z0-9][a-z0-9_.-]{0,39}(=[a-z0-9]{1,20})?){0,64}\z")]
     private static partial Regex CpuModel();
 
     [GeneratedRegex(@"^pc-q35-[A-Za-z0-9.-]{1,32}\z")]

@@ -14,6 +14,9 @@ public sealed record RehearsalScript(RoleSpec Role, string Node, IReadOnlyDictio
 {
     /// <summary>The variable in which <c>holdfast rehearsal</c> takes it.</summary>
     public const string Variable = "HOLDFAST_REHEARSAL";
+
+    /// <summary>Gets the command that checks the configuration, for each service that has one.</summary>
+    public IReadOnlyDictionary<string, string[]>? ConfigTests { get; init; }
 }
 
 public static class RehearsalHelpers

@@ -1,3 +1,4 @@
+using Holdfast.Cluster.Nodes;
 using Holdfast.Contracts.Alerts;
 using Holdfast.Contracts.Nodes;
 
@@ -13,7 +14,12 @@ internal static class UnitSignals
         {
             Trigger = AlertTrigger.NodeUnhealthy,
             Subject = $"role:{role.Name}",
-            Sentence = $"A service of role {role.Name} is not fully under the cluster's control.",
+            Sentence = role.ServiceProblems!.MinBy(problem => problem.Kind is not null)!.Kind switch
+            {
+                ServiceProblem.Difference => $"A service of role {role.Name} differs between its possible owners.",
+                ServiceProblem.Unreachable => $"Clients cannot reach role {role.Name} at its address.",
+                _ => $"A service of role {role.Name} is not fully under the cluster's control.",
+            },
             Because = string.Join(' ', role.ServiceProblems!.Select(problem => problem.Message)),
             Hint = role.ServiceProblems![0].Hint,
         };

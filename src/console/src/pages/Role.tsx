@@ -20,6 +20,7 @@ import { Rehearse } from '../parts/Rehearse';
 import { ResourceTable } from '../parts/ResourceTable';
 import { RoleActions } from '../parts/RoleActions';
 import { Link, setQuery, usePlace } from '../parts/router';
+import { ServiceProblems } from '../parts/ServiceProblems';
 import { useCluster } from '../parts/useCluster';
 import { GuestPanel } from '../parts/vm/GuestPanel';
 import { When } from '../parts/When';
@@ -37,6 +38,7 @@ export function Role({ role: name }: { role: string }) {
   return (
     <PageFrame title={name} trail={trail} badge={<State of={role.state} />} actions={<RoleActions role={role} />}>
       <DataProblems role={role} />
+      <ServiceProblems role={role} />
       {data?.summary.lastOutput && <Panel title="Failure"><Text size="sm" style={{ overflowWrap: 'anywhere' }}>{role.reason}</Text><LastOutput key={name} role={name} /></Panel>}
       <SimpleGrid cols={{ base: 1, md: 2 }} spacing="md">
         <Panel title="Placement">

@@ -15,7 +15,7 @@ import { useCluster } from '../parts/useCluster';
 const emptyForm = { name: '', service: '', address: '', probe: '', nodes: [] as string[], disable: false };
 type Form = typeof emptyForm;
 
-function declarationOf(form: Form, resource: object): string {
+function declarationOf(form: Form, resource: object, command?: string[]): string {
   const address = form.address.trim();
   const probe = form.probe.trim();
   const resources = {
@@ -23,7 +23,7 @@ function declarationOf(form: Form, resource: object): string {
     service: {
       ...resource,
       'depends-on': address ? ['address'] : undefined,
-      probes: probe ? [{ tcp: probe }] : undefined,
+      probes: probe ? [{ tcp: probe }] : command && [{ command }],
     },
   };
   return stringify({
@@ -52,7 +52,9 @@ export function ServiceRole() {
         if (!told(await call('POST /services/disable', { body: { service: unit, nodes: form.nodes } }), 'Disabled.'))
           return;
       }
-      const answer = await apply.mutateAsync({ body: declarationOf(form, { type: 'service', service: unit }) });
+      const proposed = form.probe.trim() ? undefined : found?.commandProbe;
+      const service = { type: 'service', service: unit, 'probe-user': proposed?.user };
+      const answer = await apply.mutateAsync({ body: declarationOf(form, service, proposed?.command) });
       if (told(answer, `Role ${form.name} was created.`)) go(path`/roles/${form.name}`);
     },
   });
@@ -65,7 +67,7 @@ export function ServiceRole() {
   const check = () =>
     inspect.mutate(
       { body: { service: form.service.trim(), nodes: form.nodes } },
-      { onSuccess: (answer) => set({ probe: answer.probe ?? '' }) },
+      { onSuccess: (answer) => set({ probe: answer.commandProbe ? '' : (answer.probe ?? '') }) },
     );
 
   return (
@@ -107,7 +109,11 @@ export function ServiceRole() {
           {found && (
             <TextInput
               label="TCP probe"
-              description="HOST:PORT, proposed from the ports that the service listens on. Leave empty for no probe."
+              description={
+                found.commandProbe
+                  ? `HOST:PORT. Leave empty to probe with: ${found.commandProbe.command.join(' ')}`
+                  : 'HOST:PORT, proposed from the ports that the service listens on. Leave empty for no probe.'
+              }
               value={form.probe}
               onChange={(event) => set({ probe: event.currentTarget.value })}
             />

@@ -2,6 +2,7 @@ import { Button, Group, Modal, Radio, Stack, Text } from '@mantine/core';
 import { useState } from 'react';
 import type { RoleSummary } from '../api/cluster';
 import { useChange, useGet } from '../api/hooks';
+import { Problem } from '../api/problem';
 import { milliseconds } from './format';
 import { ProblemNote } from './ProblemNote';
 import { tell } from './toasts';
@@ -23,9 +24,11 @@ export function MoveDialog({ role, onClose }: { role: RoleSummary; onClose: () =
   const expected = chosen === undefined ? undefined : reach(chosen)?.expectedTakeoverMs;
   const nobody = explain.data !== undefined && best === undefined;
   const isVirtualMachine = role.resources.some(resource => resource.type === 'virtual-machine');
+  const isBusy = move.error instanceof Problem && move.error.code === 'role.disk-in-use';
   const submit = async () => {
     try {
-      const answer = await move.mutateAsync({ params: { role: role.name }, body: { to: to || null } });
+      const params = { role: role.name, endProcesses: isBusy || undefined };
+      const answer = await move.mutateAsync({ params, body: { to: to || null } });
       tell(answer.message);
       onClose();
     } catch {
@@ -56,7 +59,9 @@ export function MoveDialog({ role, onClose }: { role: RoleSummary; onClose: () =
         <ProblemNote error={move.error} />
         <Group justify="flex-end" gap="xs">
           <Button variant="default" onClick={onClose}>Cancel</Button>
-          <Button disabled={nobody || !explain.data} loading={move.isPending} onClick={() => void submit()}>Move</Button>
+          <Button disabled={nobody || !explain.data} loading={move.isPending} onClick={() => void submit()}>
+            {isBusy ? 'End the processes and move' : 'Move'}
+          </Button>
         </Group>
       </Stack>
     </Modal>

@@ -5,7 +5,7 @@ import { useCan } from '../api/features';
 import { useChange } from '../api/hooks';
 import { sentenceOf } from '../api/problem';
 import { ConfirmDialog } from './ConfirmDialog';
-import { milliseconds } from './format';
+import { rehearsalText } from './rehearsalText';
 import { tell } from './toasts';
 
 /** How long the owner may hold the disks still. */
@@ -18,7 +18,7 @@ export function Rehearse({ role }: { role: RoleSummary }) {
   const [asking, setAsking] = useState(false);
   if (!can('POST /roles/{role}/rehearse')) return null;
   const run = (freeze?: string) => rehearse.mutateAsync({ params: { role: role.name, freeze } }).then(
-    answer => tell(`${answer.node}: ${answer.passed ? 'rehearsal passed' : 'rehearsal failed'} in ${milliseconds(answer.startMs)}. ${answer.frozenMs ? `Writes were blocked for ${milliseconds(answer.frozenMs)}. ` : ''}${answer.resources.filter(item => item.reason).map(item => `${item.name}: ${item.reason}`).join('; ')}`, answer.passed ? 'ok' : 'bad'),
+    answer => tell(rehearsalText(answer), answer.passed ? 'ok' : 'bad'),
     (error: unknown) => tell(sentenceOf(error), 'bad'));
   return (
     <>

@@ -23,6 +23,11 @@ export function RoleActions({ role }: { role: RoleSummary }) {
   return (
     <>
       {single && role.owner && elsewhere && can('POST /roles/{role}/move') && <Button onClick={() => setDialog('move')}>Move…</Button>}
+      {single && !role.health && role.phase === 'releasing' && role.desired === 'online' && (
+        <Act needs="POST /roles/{role}/move" params={{ role: role.name }} body={{ to: role.owner }} touches={touches}>
+          Keep on {role.owner}
+        </Act>
+      )}
       {(role.desired === 'offline' || role.phase === 'failed') && !role.writeBack && <Act needs="POST /roles/{role}/start" params={{ role: role.name }} touches={touches}>Start</Act>}
       {role.desired === 'online' && role.name !== 'management' && (
         <Act needs="POST /roles/{role}/stop" params={{ role: role.name }} touches={touches}

@@ -1,0 +1,58 @@
+using Holdfast.Agent.Declarations;
+using Holdfast.Cli.CommandLine;
+using Holdfast.Cluster.Roles;
+using Holdfast.Configuration;
+using Holdfast.Contracts;
+using Holdfast.Contracts.Nodes;
+
+namespace Holdfast.Cli.Roles;
+
+/// <summary>Waits until a deleted role is gone, and its systemd services can be started by hand.</summary>
+internal static class DeletionWait
+{
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
+
+    public static async Task UntilGoneAsync(Invocation run, RoleDetail role, TimeSpan limit, CancellationToken stop)
+    {
+        var (name, time) = (role.Summary.Name, run.Surroundings.Time);
+        var (begun, epoch) = (time.GetTimestamp(), Epoch.Parse(role.Summary.Epoch));
+        await RoleWait.UntilAsync(run, [name], $"Deleting role {name}…", limit, one => one is null, epoch, stop);
+        var services =
+            from spec in DeclarationReader.Read(role.Declaration, name, null).Roles
+            from resource in spec.Resources
+            where resource.Type == "service"
+            select new ServiceRequest(resource.RequiredText("service"), role.Summary.PossibleOwners);
+        foreach (var service in services)
+        {
+            while (await FindGatesAsync(run, service, stop) is [_, ..] nodes)
+            {
+                if (time.GetElapsedTime(begun) > limit)
+                    throw new WaitTimeoutException(
+                        $"Role {name} is deleted, but {service.Service} is still gated on {string.Join(", ", nodes)}.",
+                        "See 'holdfast events'."
+                    );
+                await Task.Delay(PollInterval, time, stop);
+            }
+        }
+
+        if (!run.Json)
+            run.Report.Line($"Role {name} was deleted.");
+    }
+
+    private static async Task<IReadOnlyList<string>?> FindGatesAsync(
+        Invocation run,
+        ServiceRequest service,
+        CancellationToken stop
+    )
+    {
+        try
+        {
+            return (await run.Agent.CallAsync(ServiceApi.Inspect, service, stop)).GatedOn;
+        }
+        catch (HoldfastException error)
+        {
+            run.Report.Warn($"{service.Service} may still be gated on some nodes: {error.Message}");
+            return null;
+        }
+    }
+}
