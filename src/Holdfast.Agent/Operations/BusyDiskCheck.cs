@@ -1,8 +1,10 @@
 using System.Text.Json;
+using Holdfast.Agent.Events;
 using Holdfast.Agent.Features;
 using Holdfast.Agent.Peers;
 using Holdfast.Agent.Resources.Disks;
 using Holdfast.Cluster.Naming;
+using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
@@ -15,7 +17,13 @@ using Microsoft.AspNetCore.Http;
 namespace Holdfast.Agent.Operations;
 
 /// <summary>Looks for <see cref="OutsideUsers"/> of a role's disks before a planned move stops anything.</summary>
-internal sealed class BusyDiskCheck(NodeContext node, ClusterOperations operations, PeerFeature peers)
+internal sealed class BusyDiskCheck(
+    ClusterOperations operations,
+    ILeash leash,
+    Func<NodeRecord, PeerClient?> clientFor,
+    EventJournal journal,
+    TimeProvider time
+)
 {
     private const string Path = "v1/peer/disk-users";
 
@@ -82,20 +90,17 @@ internal sealed class BusyDiskCheck(NodeContext node, ClusterOperations operatio
         {
             return !Planner.IsUp(view, seen, owner)
                 ? null
-                : await CallAsync().WaitAsync(AnswerLimit, node.Time, CancellationToken.None);
+                : await CallAsync().WaitAsync(AnswerLimit, time, CancellationToken.None);
         }
         catch (Exception error)
             when (error is HoldfastException or LeashRefusedException or IOException or TimeoutException)
         {
-            node.Journal.Add(
-                "role.disks-unchecked",
-                $"The disks on {owner} were not checked for users: {error.Message}"
-            );
+            journal.Add("role.disks-unchecked", $"The disks on {owner} were not checked for users: {error.Message}");
             return null;
         }
 
         async Task<IReadOnlyList<string>?> CallAsync() =>
-            peers.ClientFor(record) is { } client
+            clientFor(record) is { } client
                 ? JsonSerializer.Deserialize(
                     await client.PostForBytesAsync(
                         record,
@@ -123,19 +128,19 @@ internal sealed class BusyDiskCheck(NodeContext node, ClusterOperations operatio
         {
             if (!await IsMountedAsync() || MountTable.At(disk.RequiredText("target")) is not { } mount)
                 continue;
-            var users = new OutsideUsers(mount, role, node.Time);
+            var users = new OutsideUsers(mount, role, time);
             if (request.End)
                 await users.EndAsync(IsMountedAsync, text =>
-                    node.Journal.Add("resource.user-ended", text, role.Name.Value, disk.Name.Value)
+                    journal.Add("resource.user-ended", text, role.Name.Value, disk.Name.Value)
                 );
             if (users.Find().Count == 0)
                 continue;
-            await Task.Delay(SecondLook, node.Time);
+            await Task.Delay(SecondLook, time);
             if (users.Find() is [_, ..] found)
                 busy.Add($"{mount.Target} of role {role.Name} is in use by {MountUser.Describe(found)}");
 
             async Task<bool> IsMountedAsync() =>
-                (await node.Leash.GetStateAsync(CancellationToken.None)).Units.Any(unit =>
+                (await leash.GetStateAsync(CancellationToken.None)).Units.Any(unit =>
                     unit.Kind == UnitKind.Mount && unit.Unit == $"{role.Name}/{disk.Name}"
                 );
         }

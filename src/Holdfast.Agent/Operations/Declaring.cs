@@ -5,8 +5,6 @@ using Holdfast.Agent.Peers;
 using Holdfast.Agent.Resources;
 using Holdfast.Agent.Resources.Names;
 using Holdfast.Agent.Resources.Processes;
-using Holdfast.Agent.Resources.VirtualMachines;
-using Holdfast.Agent.Services;
 using Holdfast.Agent.Resources.Postgres.Archiving;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Calendars;

@@ -2,7 +2,6 @@ using Holdfast.Agent.Features;
 using Holdfast.Agent.Peers;
 using Holdfast.Agent.Planning;
 using Holdfast.Agent.Resources;
-using Holdfast.Agent.Resources.VirtualMachines;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Roles;
@@ -20,7 +19,7 @@ internal sealed class OperationsFeature(NodeContext node, PlanningFeature planni
 
     public WriteBackOperations WriteBacks => field ??= new(Cluster, node.Time);
 
-    public BusyDiskCheck BusyDisks => field ??= new(node, Cluster, peers);
+    public BusyDiskCheck BusyDisks => field ??= new(Cluster, node.Leash, peers.ClientFor, node.Journal, node.Time);
 
     public Declaring Declaring =>
         field ??= new(

@@ -2,7 +2,6 @@ using Holdfast.Agent.Features;
 using Holdfast.Agent.Operations;
 using Holdfast.Agent.Peers;
 using Holdfast.Agent.Secrets;
-using Holdfast.Agent.Services;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Planning;

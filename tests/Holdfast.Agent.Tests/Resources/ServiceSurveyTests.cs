@@ -1,5 +1,4 @@
 using Holdfast.Agent.Resources.DataIdentity;
-using Holdfast.Agent.Services;
 using Holdfast.Cluster.Data;
 using Holdfast.Contracts.Nodes;
 

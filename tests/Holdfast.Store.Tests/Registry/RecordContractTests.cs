@@ -131,6 +131,7 @@ public sealed class RecordContractTests
         : type == typeof(Epoch) ? Epoch.Parse("1.2") : Nullable.GetUnderlyingType(type) is not null ? null
         : type == typeof(ImmutableArray<DiskReplica>) ? ImmutableArray.Create(CopyOn("a"), CopyOn("b"))
         : type.IsArray ? Shared(type) : type == typeof(IReadOnlyList<string>) ? Shared(typeof(string[]))
+        : type == typeof(IReadOnlyDictionary<string, string>) ? ImmutableDictionary<string, string>.Empty
         : type.IsGenericType && type.GetField("Empty") is { } empty ? empty.GetValue(null)
         : type.IsValueType ? Activator.CreateInstance(type) : Least(type);
 

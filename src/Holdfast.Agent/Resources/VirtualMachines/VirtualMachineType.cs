@@ -41,7 +41,7 @@ internal sealed partial class VirtualMachineType : IResourceType
         ),
         RecoveryKey.Choice("accel", "The accelerator: kvm (the default) or tcg (emulation).", "kvm", "tcg"),
         new(
-            CpuModelChoice.Key,
+            GuestProcessor.Key,
             "The processor model, which every owner must support, and any flags after commas, as in "
                 + "Haswell-v4,+pcid,hv-relaxed. A new VM records the best model that its possible owners have."
         )
@@ -146,8 +146,8 @@ internal sealed partial class VirtualMachineType : IResourceType
     public IEnumerable<(string Key, int Format)> NewerKeysOf(ResourceSpec resource) =>
         from key in HardwareKeys.Concat(InPlaceKeys)
         let text = resource.Text(key.Name)
-        let format = key.Name == CpuModelChoice.Key && text?.Contains(',', StringComparison.Ordinal) == true
-            ? CpuModelChoice.FlagsFormat
+        let format = key.Name == GuestProcessor.Key && text?.Contains(',', StringComparison.Ordinal) == true
+            ? GuestProcessor.FlagsFormat
             : key.SinceFormat
         where format is not null && text is not null
         select (key.Name, format.Value);
@@ -183,16 +183,16 @@ internal sealed partial class VirtualMachineType : IResourceType
         // A role stays editable after an older node has joined.
         var isKnown =
             context.Present?.PossibleOwners.SequenceEqual(role.PossibleOwners) == true
-            && Known(CpuModelChoice.Key).SequenceEqual(resource.Phrases(CpuModelChoice.Key))
+            && Known(GuestProcessor.Key).SequenceEqual(resource.Phrases(GuestProcessor.Key))
             && Known("accel").SequenceEqual(resource.Phrases("accel"));
         if (
             problems.Count == 0
             && !isKnown
-            && resource.Text(CpuModelChoice.Key) is { } model
-            && await CpuModelChoice.FindObstacleAsync(resource, cancellationToken) is { } obstacle
+            && resource.Text(GuestProcessor.Key) is { } model
+            && await GuestProcessor.FindObstacleAsync(resource, cancellationToken) is { } obstacle
         )
             problems.Add(
-                (CpuModelChoice.Key, $"is {model}, which node {context.Node} cannot run ({obstacle}); name another.")
+                (GuestProcessor.Key, $"is {model}, which node {context.Node} cannot run ({obstacle}); name another.")
             );
         return RecoveryResourceType.AsProblems(role, resource, problems);
 

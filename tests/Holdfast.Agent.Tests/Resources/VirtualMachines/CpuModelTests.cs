@@ -1,3 +1,4 @@
+using Holdfast.Agent.Operations;
 using Holdfast.Agent.Resources.VirtualMachines;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Planning;
@@ -43,9 +44,9 @@ public sealed class CpuModelTests
         var guest = (await Choice().WithModelAsync(null, Guest(""), default)).Resources[0];
 
         Assert.Contains("+avx2", guest.Text("cpu-model"));
-        Assert.Null(await CpuModelChoice.FindObstacleAsync(guest, default));
+        Assert.Null(await GuestProcessor.FindObstacleAsync(guest, default));
         var lacking = Guest(", cpu-model: 'Westmere,+avx512f'").Resources[0];
-        Assert.Contains("avx512f", await CpuModelChoice.FindObstacleAsync(lacking, default));
+        Assert.Contains("avx512f", await GuestProcessor.FindObstacleAsync(lacking, default));
     }
 
     private static RoleSpec Guest(string keys) =>
@@ -64,6 +65,6 @@ public sealed class CpuModelTests
             CertificateFingerprint = "",
         };
         var view = ClusterView.Empty with { Nodes = ClusterView.Empty.Nodes.Add(node.Name, new(node, 1)) };
-        return new(node.Name, null, view, CpuModelChoice.FlagsFormat);
+        return new(node.Name, null, view, GuestProcessor.FlagsFormat);
     }
 }

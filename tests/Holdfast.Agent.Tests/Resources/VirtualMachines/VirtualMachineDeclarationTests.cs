@@ -18,7 +18,7 @@ public sealed class VirtualMachineDeclarationTests
     [InlineData("disks: /a, memory: 1M", "memory", "from 16M")]
     [InlineData("disks: /a, network: 'bridge:br0'", "mac", "is missing")]
     [InlineData("disks: /a, mac: '53:54:00:12:34:56'", "mac", "unicast")]
-    [InlineData("disks: /a, cpu-model: 'max,x=y'", "cpu-model", "-cpu help")]
+    [InlineData("disks: /a, cpu-model: 'max,x=/y'", "cpu-model", "-cpu help")]
     [InlineData("disks: /a, machine: q35", "machine", "a version of q35")]
     [InlineData("disks: /a, vnc: '0.0.0.0:5900'", "vnc", "loopback")]
     [InlineData("disks: /a, disk-bus: nvme", "disk-bus", "cannot migrate")]

@@ -1,6 +1,6 @@
 using Holdfast.Agent.Features;
 using Holdfast.Agent.Peers;
-using Holdfast.Agent.Resources.Processes;
+using Holdfast.Agent.Resources;
 using Holdfast.Cluster.Migration;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
@@ -8,22 +8,16 @@ using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
 using Holdfast.Hosting;
-using Holdfast.Linux.Processes;
 using Holdfast.Linux.Qemu;
+using static Holdfast.Agent.Resources.VirtualMachines.GuestProcessor;
 
-namespace Holdfast.Agent.Resources.VirtualMachines;
+namespace Holdfast.Agent.Operations;
 
 /// <summary>Gives a new guest the best processor model that its possible owners have, and keeps it (ADR 183).</summary>
 internal sealed class CpuModelChoice(NodeName self, PeerClient? peers, ClusterView view, int format)
 {
-    public const string Key = "cpu-model";
-
-    /// <summary>The record format from which a model can have flags.</summary>
-    public const int FlagsFormat = 5;
-
     private const string Path = "v1/peer/processor";
 
-    private static readonly TimeSpan QemuLimit = TimeSpan.FromSeconds(8);
     private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(10);
 
     private readonly Dictionary<(NodeName Node, string Accelerator), Task<HostProcessor?>> _answers = [];
@@ -38,17 +32,6 @@ internal sealed class CpuModelChoice(NodeName self, PeerClient? peers, ClusterVi
                 await ReadHereAsync(http.Query("accel") == "tcg" ? "tcg" : "kvm", http.RequestAborted)
                 ?? throw new HoldfastException(ErrorKind.Unavailable, "node.answer", "qemu did not answer.")
         );
-
-    /// <summary>Returns qemu's reason why this node cannot run a guest's model, or null.</summary>
-    public static async Task<string?> FindObstacleAsync(ResourceSpec guest, CancellationToken cancellationToken)
-    {
-        var definition = GuestSettings.DefinitionOf(guest, "check");
-        string[] options = ["-machine", definition.MachineType, "-cpu", $"{definition.CpuModel},enforce=on", "-S"];
-        const string Quit = """{"execute": "qmp_capabilities"}{"execute": "quit"}""";
-        return await RunQemuAsync(AcceleratorOf(guest), options, Quit, cancellationToken) is { ExitCode: not 0 } failed
-            ? ResourceFailure.LastLine(failed.Errors.Split('\n')[0].Split(": ", 2)[^1])
-            : null;
-    }
 
     public async Task<RoleSpec> WithModelAsync(RoleSpec? present, RoleSpec role, CancellationToken cancellationToken)
     {
@@ -68,28 +51,6 @@ internal sealed class CpuModelChoice(NodeName self, PeerClient? peers, ClusterVi
 
     private static ResourceSpec? GuestOf(RoleSpec? role) =>
         role?.Resources.FirstOrDefault(resource => resource.Type == VirtualMachineRoles.ResourceType);
-
-    private static string AcceleratorOf(ResourceSpec guest) => guest.Text("accel") ?? "kvm";
-
-    private static async Task<HostProcessor?> ReadHereAsync(string accelerator, CancellationToken cancellationToken) =>
-        await RunQemuAsync(accelerator, ["-machine", "none"], HostProcessor.Query, cancellationToken) is { } result
-            ? HostProcessor.Parse(result.Output)
-            : null;
-
-    private static Task<ProcessResult?> RunQemuAsync(
-        string accelerator,
-        string[] options,
-        string commands,
-        CancellationToken cancellationToken
-    ) =>
-        Tool.RunAsync(
-            GuestUnit.Program,
-            ["-accel", accelerator, "-nodefaults", "-no-user-config", "-display", "none", "-qmp", "stdio", .. options],
-            QemuLimit,
-            TimeProvider.System,
-            cancellationToken,
-            commands
-        );
 
     private async Task<string?> ChooseAsync(RoleSpec role, string accelerator, CancellationToken cancellationToken)
     {

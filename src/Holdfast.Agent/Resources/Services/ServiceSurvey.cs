@@ -2,7 +2,6 @@ using System.Net;
 using System.Text;
 using Holdfast.Agent.Resources.Disks;
 using Holdfast.Agent.Resources.Processes;
-using Holdfast.Agent.Resources.Services;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Roles;
@@ -10,7 +9,7 @@ using Holdfast.Configuration;
 using Holdfast.Linux.Accounts;
 using Holdfast.Linux.Mounts;
 
-namespace Holdfast.Agent.Services;
+namespace Holdfast.Agent.Resources.Services;
 
 /// <summary>Reads what this node has installed for the services and programs of roles.</summary>
 internal sealed class ServiceSurvey(NodeName node, TimeProvider time)

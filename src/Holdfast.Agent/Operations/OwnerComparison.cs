@@ -11,7 +11,7 @@ using Holdfast.Configuration;
 using Holdfast.Hosting;
 using Holdfast.Store.Registry;
 
-namespace Holdfast.Agent.Services;
+namespace Holdfast.Agent.Operations;
 
 /// <summary>Asks the possible owners of roles for a fresh <see cref="ServiceSurvey"/>, and compares them.</summary>
 internal sealed class OwnerComparison(NodeName self, PeerClient? peers, ClusterView view, Observations seen)

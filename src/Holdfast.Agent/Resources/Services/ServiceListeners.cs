@@ -1,9 +1,8 @@
 using System.Net;
 using System.Text.RegularExpressions;
 using Holdfast.Agent.Resources.Processes;
-using Holdfast.Agent.Resources.Services;
 
-namespace Holdfast.Agent.Services;
+namespace Holdfast.Agent.Resources.Services;
 
 /// <summary>Finds the TCP sockets on which a unit listens, as <c>address:port</c>.</summary>
 internal static partial class ServiceListeners

@@ -3,7 +3,7 @@ using System.Text;
 using Holdfast.Agent.Resources.Disks;
 using Holdfast.Linux.Native;
 
-namespace Holdfast.Agent.Services;
+namespace Holdfast.Agent.Resources.Services;
 
 /// <summary>Computes a digest for each configuration file, so that nodes compare files without sending them.</summary>
 internal sealed class ConfigurationDigests(Func<string, bool> isIgnored)
