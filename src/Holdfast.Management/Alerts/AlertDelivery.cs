@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Holdfast.Contracts.Alerts;
 
 namespace Holdfast.Management.Alerts;
@@ -22,6 +23,10 @@ public sealed record AlertDelivery
 
     /// <summary>Gets how often it was tried in vain.</summary>
     public int Tries { get; init; }
+
+    /// <summary>Gets whether its receiver asked for a pause, so that its whole channel waits for it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HoldsChannel { get; init; }
 
     /// <summary>Creates a test message with a new id.</summary>
     internal static AlertDelivery Test(string channel, string user, DateTimeOffset now) => new()

@@ -11,4 +11,7 @@ public sealed class AlertDeliveryException(string reason, bool permanent, Except
 
     /// <summary>Gets whether it would be the same again.</summary>
     public bool Permanent { get; } = permanent;
+
+    /// <summary>Gets how long the receiver wants no requests; null if it did not ask for a pause.</summary>
+    public TimeSpan? RetryAfter { get; init; }
 }

@@ -34,7 +34,7 @@ public static class AlertEngine
                 draft.Outbox.Arrived(delivered.Delivery);
                 break;
             case AlertInput.NotDelivered lost:
-                draft.Outbox.Failed(lost.Delivery, lost.Reason, lost.Permanent);
+                draft.Outbox.Failed(lost.Delivery, lost.Reason, lost.Permanent, lost.RetryAfter);
                 break;
             case AlertInput.Tested test:
                 draft.Outbox.SetFailing(test.Channel, test.Error);
@@ -47,10 +47,17 @@ public static class AlertEngine
         return draft.Done();
     }
 
-    /// <summary>The messages to be sent now, oldest first.</summary>
+    /// <summary>The messages to be sent now: the most severe first, and otherwise the oldest.</summary>
     /// <remarks>A channel gets an alert's messages in order, or a retry would reopen a resolved incident.</remarks>
-    public static IEnumerable<AlertDelivery> Due(AlertState state, DateTimeOffset now) => state.Outbox
-        .DistinctBy(delivery => (delivery.Channel, delivery.Message.Alert))
-        // No back-off is as long as Memory: the clock was set back.
-        .Where(delivery => delivery.NextTry <= now || delivery.NextTry - now > AlertTiming.Memory);
+    public static IEnumerable<AlertDelivery> Due(AlertState state, DateTimeOffset now)
+    {
+        var held = state.Outbox.Where(one => one.HoldsChannel && !IsDue(one)).Select(one => one.Channel).ToList();
+        return state.Outbox
+            .DistinctBy(delivery => (delivery.Channel, delivery.Message.Alert))
+            .Where(delivery => IsDue(delivery) && !held.Contains(delivery.Channel))
+            .OrderByDescending(delivery => delivery.Message.Severity);
+
+        // No wait is longer than Memory: the clock was set back.
+        bool IsDue(AlertDelivery delivery) => delivery.NextTry <= now || delivery.NextTry - now > AlertTiming.Memory;
+    }
 }

@@ -30,7 +30,11 @@ public abstract record AlertInput
 
     /// <summary>A message did not arrive.</summary>
     /// <param name="Permanent">Whether it would be the same again: it is not tried any more.</param>
-    public sealed record NotDelivered(string Delivery, string Reason, bool Permanent) : AlertInput;
+    public sealed record NotDelivered(string Delivery, string Reason, bool Permanent) : AlertInput
+    {
+        /// <summary>Gets how long the receiver wants no requests; null if it did not ask for a pause.</summary>
+        public TimeSpan? RetryAfter { get; init; }
+    }
 
     /// <summary>A test message was sent.</summary>
     /// <param name="Error">Why it was not delivered, or null if it was.</param>

@@ -38,18 +38,36 @@ internal sealed class AlertOutbox(AlertState state, AlertSettings settings, Date
 
     public void Arrived(string id)
     {
-        if (Take(id) is { } delivery) SetFailing(delivery.Channel, null);
+        if (Take(id) is not { } delivery) return;
+        SetFailing(delivery.Channel, null);
+        if (_waiting.Count(waiting => waiting.Channel == delivery.Channel) <= AlertTiming.Burst) return;
+        var next = now + AlertTiming.Pace;
+        for (var i = 0; i < _waiting.Count; i++)
+        {
+            if (_waiting[i].Channel == delivery.Channel && _waiting[i].NextTry < next)
+                _waiting[i] = _waiting[i] with { NextTry = next };
+        }
     }
 
-    public void Failed(string id, string reason, bool permanent)
+    public void Failed(string id, string reason, bool permanent, TimeSpan? retryAfter)
     {
         var position = _waiting.TakeWhile(waiting => waiting.Id != id).Count();
         if (Take(id) is not { } delivery) return;
-        var tries = delivery.Tries + 1;
+
+        // A pause that the receiver asks for is no failure, until it makes the message late.
+        var tries = delivery.Tries + (retryAfter is null ? 1 : 0);
+        var next = now + (retryAfter is { } asked
+            ? TimeSpan.FromTicks(Math.Clamp(asked.Ticks, AlertTiming.Pace.Ticks, AlertTiming.Memory.Ticks))
+            : AlertTiming.BackOff(tries));
+        var isFailing = retryAfter is null
+            ? tries >= AlertTiming.FailingAfter
+            : next - delivery.Created >= AlertTiming.LongestDelay;
         var isLast = permanent || delivery.Message.Kind == "test" || now - delivery.Created >= AlertTiming.GiveUp; // Only an older version queues tests.
-        if (isLast || tries >= AlertTiming.FailingAfter) SetFailing(delivery.Channel, reason);
+        if (isLast || isFailing) SetFailing(delivery.Channel, reason);
         if (isLast) Dropped++;
-        else _waiting.Insert(position, delivery with { Tries = tries, NextTry = now + AlertTiming.BackOff(tries) });
+        else
+            _waiting.Insert(
+                position, delivery with { Tries = tries, NextTry = next, HoldsChannel = retryAfter is not null });
     }
 
     /// <summary>Leaves out what is for channels that are no more.</summary>
@@ -79,14 +97,13 @@ internal sealed class AlertOutbox(AlertState state, AlertSettings settings, Date
     private void Add(AlertDelivery delivery)
     {
         if (_waiting.Any(waiting => waiting.Id == delivery.Id)) return;
-        if (_waiting.Count >= AlertState.MostDeliveries)
-        {
-            _waiting.RemoveAt(0); // The oldest news is the least.
-            Dropped++;
-        }
-
         _waiting.Add(delivery);
         IsChanged = true;
+        if (_waiting.Count <= AlertState.MostDeliveries) return;
+
+        // Among equals, a resolution matters least, and then the oldest news.
+        _waiting.Remove(_waiting.MinBy(waiting => (waiting.Message.Severity, waiting.Message.Kind != "closed"))!);
+        Dropped++;
     }
 
     private AlertDelivery? Take(string id)

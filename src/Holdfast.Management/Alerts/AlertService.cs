@@ -188,7 +188,10 @@ public sealed partial class AlertService(IAlertStore store, IAlertSender sender,
                 // Whatever a sender throws is its message's trouble, and no reason for alerts to end.
                 var (reason, permanent) = exception is AlertDeliveryException told ? (told.Reason, told.Permanent) : ($"{exception.GetType().Name}: {exception.Message.TrimEnd('.')}", false);
                 Log.NotDelivered(logger, delivery.Id, delivery.Channel, reason);
-                outcome = new AlertInput.NotDelivered(delivery.Id, reason, permanent);
+                outcome = new AlertInput.NotDelivered(delivery.Id, reason, permanent)
+                {
+                    RetryAfter = (exception as AlertDeliveryException)?.RetryAfter,
+                };
             }
 
             // Until the outcome is saved it counts as being sent, or it would be sent twice for nothing.

@@ -21,6 +21,15 @@ internal static class AlertTiming
     /// <summary>From how many tries in vain on a channel counts as failing.</summary>
     public const int FailingAfter = 3;
 
+    /// <summary>A channel for which more messages wait is paced.</summary>
+    public const int Burst = 4;
+
+    /// <summary>The pause of a paced channel after each message, and the shortest that a receiver can ask for.</summary>
+    public static readonly TimeSpan Pace = TimeSpan.FromSeconds(1);
+
+    /// <summary>A channel counts as failing when its receiver's pauses delay a message for this long.</summary>
+    public static readonly TimeSpan LongestDelay = TimeSpan.FromMinutes(5);
+
     /// <summary>How many times of opening are remembered for each alert.</summary>
     public const int TimesKept = 100;
 

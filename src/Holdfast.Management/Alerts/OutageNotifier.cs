@@ -82,7 +82,10 @@ public static class OutageNotifier
         catch (AlertDeliveryException failure)
         {
             return (
-                new AlertInput.NotDelivered(delivery.Id, failure.Reason, failure.Permanent),
+                new AlertInput.NotDelivered(delivery.Id, failure.Reason, failure.Permanent)
+                {
+                    RetryAfter = failure.RetryAfter,
+                },
                 $"{message} could not be sent to channel {delivery.Channel}: {failure.Reason}."
             );
         }

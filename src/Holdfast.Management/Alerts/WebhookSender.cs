@@ -59,7 +59,10 @@ public sealed class WebhookSender(string cluster, TimeProvider time) : IDisposab
             using var answer = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, either.Token);
             if (answer.IsSuccessStatusCode) return;
             var reason = await ReceiverError.DescribeAsync(answer, new Uri(channel.Url), secret, either.Token);
-            throw new AlertDeliveryException(reason, IsPermanent(answer.StatusCode));
+            throw new AlertDeliveryException(reason, IsPermanent(answer.StatusCode))
+            {
+                RetryAfter = PauseOf(answer, now),
+            };
         }
         catch (OperationCanceledException exception) when (!cancellationToken.IsCancellationRequested)
         {
@@ -83,6 +86,17 @@ public sealed class WebhookSender(string cluster, TimeProvider time) : IDisposab
 
     // The rest of the URL may be a secret of its own, as chat services have it.
     private static string Host(WebhookChannel channel) => new Uri(channel.Url).Host;
+
+    private static TimeSpan? PauseOf(HttpResponseMessage answer, DateTimeOffset now)
+    {
+        // Some services send fractions of a second, which HTTP does not allow.
+        if (answer.Headers.NonValidated.TryGetValues("Retry-After", out var text)
+            && double.TryParse($"{text}", NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var seconds)
+            && seconds >= 0)
+            return TimeSpan.FromSeconds(Math.Min(seconds, AlertTiming.GiveUp.TotalSeconds));
+        return answer.Headers.RetryAfter?.Date - (answer.Headers.Date ?? now)
+            ?? (answer.StatusCode == HttpStatusCode.TooManyRequests ? AlertTiming.BackOff(1) : null);
+    }
 
     private static bool IsRedirect(HttpStatusCode status) => (int)status is >= 300 and < 400;
 

@@ -95,6 +95,25 @@ public sealed class WebhookSenderTests : IAsyncLifetime
         Assert.Equal((permanent, true), (failure.Permanent, failure.Reason.Contains($"returned HTTP {status}", StringComparison.Ordinal)));
     }
 
+    [Theory]
+    [InlineData(429, "2", 2.0)]
+    [InlineData(429, "0.5", 0.5)]
+    [InlineData(503, "Sun, 01 Mar 2026 12:01:00 GMT", 60.0)]
+    [InlineData(429, "soon", 10.0)]
+    [InlineData(503, "soon", null)]
+    public async Task The_pause_that_a_receiver_asks_for_is_read(int status, string header, double? seconds)
+    {
+        _answer = http =>
+        {
+            http.Response.StatusCode = status;
+            http.Response.Headers.RetryAfter = header;
+            http.Response.Headers.Date = "Sun, 01 Mar 2026 12:00:00 GMT";
+            return Task.CompletedTask;
+        };
+
+        Assert.Equal(seconds, (await Fails(Channel())).RetryAfter?.TotalSeconds);
+    }
+
     [Fact]
     public async Task Who_does_not_answer_is_not_waited_for()
     {
