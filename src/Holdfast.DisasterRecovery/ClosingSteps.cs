@@ -101,7 +101,7 @@ internal static class ClosingSteps
         {
             try
             {
-                await cluster.CallAsync(JobApi.Run.At(job), token);
+                await cluster.RunFreshAsync(job, token);
             }
             catch (HoldfastException error) when (error.Kind != ErrorKind.Unavailable)
             {

@@ -120,7 +120,7 @@ internal sealed class JobRuns(DisasterRecoveryContext context, ClusterRoles role
     public async Task<string?> TryRunAsync(string job, CancellationToken stop)
     {
         await CancelRetryAsync(job, stop);
-        var asked = await roles.Api.CallAsync(JobApi.Run.At(job), stop);
+        var asked = await roles.Api.RunFreshAsync(job, stop);
         return asked.Warning ?? await AwaitAsync(job, run => run.Id == asked.Run, stop);
     }
 

@@ -8,6 +8,7 @@ using Holdfast.Agent.Vaults;
 using Holdfast.Cluster.Calendars;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Naming;
+using Holdfast.Configuration;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Leash.Protocol;
 using Holdfast.Store.Registry;
@@ -81,7 +82,14 @@ internal sealed class JobFeature : IAgentFeature
             await _failures.AddAsync(await jobs.ShowAsync(Job(http), Caller.Of(http), http.RequestAborted), http)
         );
         routes.Map(JobApi.GetCalendar, http => jobs.Calendar(Job(http), Time(http, "from"), Time(http, "to")));
-        routes.Map(JobApi.Run, http => jobs.RunAsync(Job(http), Caller.Of(http), http.RequestAborted));
+        routes.Map(JobApi.Run, http =>
+            jobs.RunAsync(
+                Job(http),
+                Caller.Of(http),
+                Booleans.Parse(http.Query(FreshRuns.Parameter)) is true,
+                http.RequestAborted
+            )
+        );
         routes.Map(JobApi.Pause, (http, pause) =>
             jobs.WantAsync(
                 Job(http),

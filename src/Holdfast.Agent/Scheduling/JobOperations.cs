@@ -80,7 +80,7 @@ internal sealed class JobOperations(LocalNode local, ClusterOperations operation
 
     /// <summary>Asks for a run now, if the caller's level is enough for what the job does.</summary>
     /// <exception cref="HoldfastException">Codes <c>job.not-found</c>, <c>job.refused</c>, <c>access.denied</c>.</exception>
-    public Task<JobRunAnswer> RunAsync(RoleName name, Caller caller, CancellationToken cancellationToken)
+    public Task<JobRunAnswer> RunAsync(RoleName name, Caller caller, bool isFresh, CancellationToken cancellationToken)
     {
         var view = operations.Situation().View;
         var hasRun = Describe(view, name).Last is not null;
@@ -88,24 +88,48 @@ internal sealed class JobOperations(LocalNode local, ClusterOperations operation
         // A mask can change what a job means, so it applies only to the text of the refusal.
         var impact = RoleEffects.OfRunning(role, hasRun) with { What = RoleEffects.OfRunning(RoleMask.Of(role), hasRun).What };
         impact.RequireLevel(caller.Who, caller.Level);
-        return RunAsync(name, cancellationToken);
+        return RunAsync(name, isFresh, cancellationToken);
     }
 
     /// <summary>Asks for a run now.</summary>
     /// <exception cref="HoldfastException">Codes <c>job.not-found</c>, <c>job.refused</c>.</exception>
-    public async Task<JobRunAnswer> RunAsync(RoleName name, CancellationToken cancellationToken)
+    public async Task<JobRunAnswer> RunAsync(RoleName name, bool isFresh, CancellationToken cancellationToken)
     {
-        var run = $"{JobRun.IdOf(time.GetUtcNow())}-{Guid.NewGuid().ToString("N")[..6]}";
-        if (Traces.Parent is { } parent) await _jobs.KeepTraceAsync(name, new RunTrace(run, parent), cancellationToken); // Before its owner hears of it.
-        return new JobRunAnswer(run, await WantAsync(name, ledger => ledger.Ask(run), $"has queued run {run}", cancellationToken))
+        var id = $"{JobRun.IdOf(time.GetUtcNow())}-{Guid.NewGuid().ToString("N")[..6]}";
+        if (Traces.Parent is { } parent) // Before its owner hears of it.
+            await _jobs.KeepTraceAsync(name, new RunTrace(id, parent), cancellationToken);
+        var (run, row) = (id, (JobRun?)null);
+        var message = await WantAsync(name, Request, Meaning, cancellationToken);
+        var hasBegun = run != id && row?.Attempt is not null
+            && (row.NotBefore is null || await _jobs.FindCheckpointAsync(name, run, cancellationToken) is not null);
+        return new JobRunAnswer(run, message)
         {
+            HasBegun = hasBegun,
             Warning = WhyHeld(operations.Situation().View, name) is { } held ? $"The run waits: {name} is {held}." : null,
         };
+
+        LedgerVerdict Request(JobLedger ledger)
+        {
+            (run, var verdict) = RunRequests.Decide(ledger, id, time.GetUtcNow(), isFresh);
+            row = ledger.Find(run);
+            return verdict;
+        }
+
+        string Meaning() =>
+            run == id ? $"has queued run {run}"
+            : row?.NotBefore is not null ? $"retries run {run} now"
+            : row?.Attempt is null ? $"has already queued run {run}"
+            : $"has just started run {run}, so no other was queued";
     }
 
     /// <summary>Records what somebody wants of a job.</summary>
     /// <exception cref="HoldfastException">Codes <c>job.not-found</c>, <c>job.refused</c>.</exception>
-    public async Task<string> WantAsync(RoleName name, Func<JobLedger, LedgerVerdict> want, string meaning, CancellationToken cancellationToken)
+    public Task<string> WantAsync(
+        RoleName name, Func<JobLedger, LedgerVerdict> want, string meaning, CancellationToken cancellationToken) =>
+        WantAsync(name, want, () => meaning, cancellationToken);
+
+    private async Task<string> WantAsync(
+        RoleName name, Func<JobLedger, LedgerVerdict> want, Func<string> meaning, CancellationToken cancellationToken)
     {
         Require(operations.Situation().View, name);
         var (title, command) = operations.Situation().View.IsSync(name) ? ("Sync", "sync") : ("Job", "job");
@@ -116,7 +140,7 @@ internal sealed class JobOperations(LocalNode local, ClusterOperations operation
         }
 
         await local.Feed.RefreshAsync(cancellationToken);
-        var message = $"{title} {name} {meaning}.";
+        var message = $"{title} {name} {meaning()}.";
         journal.Add("job.asked", message, name.Value);
         return message;
     }

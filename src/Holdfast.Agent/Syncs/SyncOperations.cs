@@ -74,7 +74,7 @@ internal sealed class SyncOperations(
     {
         if (!sync.Spec.IsMonitor)
         {
-            var queued = await jobs.RunAsync(sync.Name, cancellationToken);
+            var queued = await jobs.RunAsync(sync.Name, isFresh: true, cancellationToken);
             return $"{queued.Message} {queued.Warning}".TrimEnd();
         }
 

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json.Serialization;
 
 namespace Holdfast.Cluster.Jobs;
 
@@ -37,6 +38,10 @@ public sealed record JobRun
 
     /// <summary>Gets before when it is not tried again.</summary>
     public DateTimeOffset? NotBefore { get; init; }
+
+    /// <summary>Gets when a user last ended its retry delay. Older builds may ignore this.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? RetryRequested { get; init; }
 
     /// <summary>Gets the one snapshot that may be written for it now, or that was: claimed before it was written.</summary>
     public string? Claimed { get; init; }

@@ -25,7 +25,10 @@ public static class JobApi
         };
 
     public static Contract<JobRunAnswer> Run =>
-        new(Group, "POST /jobs/{job}/run", Controls, [.. RoleEffects.JobActs], "Runs a job now.");
+        new(Group, "POST /jobs/{job}/run", Controls, [.. RoleEffects.JobActs], "Runs a job now.")
+        {
+            Query = [(FreshRuns.Parameter, "Set to true to get a run that begins after this request.")],
+        };
 
     public static Contract<JobPauseRequest, Done> Pause =>
         new(Group, "POST /jobs/{job}/pause", Controls, [], "Pauses a job.");

@@ -76,7 +76,11 @@ public sealed record JobPauseRequest(string? Reason);
 /// <param name="Run">The run that was asked for.</param>
 /// <param name="Message">What was done, one sentence.</param>
 /// <param name="Warning">Why the run will not start until a user acts; otherwise null.</param>
-public sealed record JobRunAnswer(string Run, string Message, string? Warning = null);
+public sealed record JobRunAnswer(string Run, string Message, string? Warning = null)
+{
+    /// <summary>Gets whether the run began before the request, so that it may miss the latest changes.</summary>
+    public bool HasBegun { get; init; }
+}
 
 /// <summary>GET /v1/jobs/{job}/calendar?from=&amp;to=: the runs of a job that were due, from its ledger, and that are to come, earliest first.</summary>
 /// <param name="Job">The job.</param>

@@ -12,4 +12,8 @@ public sealed record PolicyRunResult(
 
 /// <param name="Run">The ID of the queued run; null if none could be queued.</param>
 /// <param name="Warning">Why no run was queued, or why it waits until a user acts.</param>
-public sealed record PolicyRun(string Job, string DisplayName, string? Run, string? Warning);
+public sealed record PolicyRun(string Job, string DisplayName, string? Run, string? Warning)
+{
+    /// <summary>Gets whether the run began before the request, so that it may miss the latest changes.</summary>
+    public bool HasBegun { get; init; }
+}

@@ -57,8 +57,10 @@ internal sealed class PolicyRunner(
         );
         if (policy.Fleet is not null && item is null)
             warnings.Add($"The fleet items were not started. {FleetHint}");
+        var begun = runs.Count(run => run.HasBegun);
         return new(
-            $"Policy {name} has queued {Plural.Of(runs.Count(run => run.Run is not null), "backup")}.",
+            $"Policy {name} has queued {Plural.Of(runs.Count(run => run.Run is not null) - begun, "backup")}"
+                + (begun == 0 ? "." : $", and continues {begun} that had already begun."),
             runs,
             warnings,
             IsValid: compiled.Problems.IsEmpty && misdirected.IsEmpty
@@ -97,7 +99,7 @@ internal sealed class PolicyRunner(
         try
         {
             var queued = await agent.CallAsync(JobApi.Run.At(job.Name), stop, by.Caller);
-            return new(job.Name, job.DisplayName!, queued.Run, queued.Warning);
+            return new(job.Name, job.DisplayName!, queued.Run, queued.Warning) { HasBegun = queued.HasBegun };
         }
         catch (HoldfastException refused) when (refused.Kind is ErrorKind.Conflict or ErrorKind.NotFound)
         {

@@ -78,7 +78,7 @@ internal static class CoverageCommands
 
                 foreach (var job in result.Jobs)
                 {
-                    var started = await run.Agent.CallAsync(JobApi.Run.At(job), cancellationToken);
+                    var started = await run.Agent.RunFreshAsync(job, cancellationToken);
                     if (started.Warning is { } warning)
                         run.Report.Warn(warning);
                     await RunJobCommand.UntilOverAsync(run, job, started.Run, run.Get(timeout), cancellationToken);

@@ -30,7 +30,9 @@ internal static class RunJobCommand
                 var name = run.Get(job);
                 if (run.Surroundings.CanAsk && (await run.Agent.CallAsync(JobApi.Get.At(name), cancellationToken)).Job.RerunOverwrites is { } target)
                     Confirmation.Ask(run, yes, $"Job {name} overwrites changes that were made in {NameText.ForPeople(target)} since its last run. Run it again?");
-                var asked = await run.Agent.CallAsync(JobApi.Run.At(name), cancellationToken);
+                var asked = run.Get(wait)
+                    ? await run.Agent.RunFreshAsync(name, cancellationToken)
+                    : await run.Agent.CallAsync(JobApi.Run.At(name), cancellationToken);
                 if (asked.Warning is { } warning) run.Report.Warn(warning);
                 if (run.Get(wait)) await UntilOverAsync(run, name, asked.Run, run.Get(timeout), cancellationToken);
                 run.Report.Result(asked, answer => run.Report.Line(run.Get(wait) ? $"Job {name} completed run {answer.Run}." : answer.Message));

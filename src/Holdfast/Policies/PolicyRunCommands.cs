@@ -27,6 +27,8 @@ internal static class PolicyRunCommands
             {
                 var call = PolicyApi.Run.At(run.Get(name)).With("item", run.Get(item));
                 var queued = await run.Agent.CallAsync(call, stop);
+                if (run.Get(wait) && queued.Runs.Any(one => one.HasBegun))
+                    queued = await RefreshAsync(run, queued, stop);
                 run.Report.Result(queued, _ => run.Report.Line(queued.Message));
                 run.Report.WarnAll(queued.Warnings);
                 foreach (var held in queued.Runs.Where(one => one.Warning is not null))
@@ -45,6 +47,27 @@ internal static class PolicyRunCommands
         return new Verb("history", Summary, "holdfast policy history gold --since 7d") { name, since }.Does(
             (run, stop) => ShowHistoryAsync(run, run.Get(name), run.GetTime(since), stop)
         );
+    }
+
+    /// <summary>Whoever waits for a backup relies on it to include every change made so far.</summary>
+    private static async Task<PolicyRunResult> RefreshAsync(
+        Invocation run,
+        PolicyRunResult queued,
+        CancellationToken stop
+    )
+    {
+        List<PolicyRun> runs = [];
+        foreach (var one in queued.Runs)
+        {
+            var fresh = one.HasBegun ? await run.Agent.QueueRunAsync(one.Job, stop) : null;
+            runs.Add(fresh is null ? one : one with { Run = fresh.Run, HasBegun = false });
+        }
+
+        return queued with
+        {
+            Message = $"{queued.Message} A new run follows each of those.",
+            Runs = runs,
+        };
     }
 
     public static async Task ShowHistoryAsync(Invocation run, string name, DateTimeOffset? from, CancellationToken stop)
