@@ -1,6 +1,5 @@
 using Holdfast.Agent.Features;
 using Holdfast.Agent.Peers;
-using Holdfast.Agent.Resources;
 using Holdfast.Cluster.Migration;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;

@@ -125,7 +125,8 @@ internal sealed class RehearsalStage(LocalNode local, ClusterOperations operatio
         try
         {
             var resources = await Task.WhenAll(role.Resources.Select(resource => SecretReferences.ResolveAsync(resource, secrets, cancellationToken)));
-            var script = new RehearsalScript(role with { Resources = [.. resources] }, local.Name.Value, await DisksAsync(role, placement, owner is not null, cancellationToken), owner is not null)
+            var script = new RehearsalScript(role with { Resources = [.. resources] }, local.Name.Value,
+                await DisksAsync(role, placement, owner is not null, cancellationToken), owner is not null)
             {
                 ConfigTests = await ConfigTestsAsync(role, cancellationToken),
             };

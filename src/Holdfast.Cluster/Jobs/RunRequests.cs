@@ -20,8 +20,7 @@ public static class RunRequests
             return (id, new LedgerVerdict.Already());
 
         var open = ledger.Open?.Id == ledger.Cancelled ? null : ledger.Open;
-        var run =
-            ledger.Requests.LastOrDefault()
+        var run = ledger.Requests.LastOrDefault()
             ?? (open is not null && (open.Attempt is null || (!isFresh && IsStarting(open, now))) ? open.Id : id);
         var next = run == id && ledger.Requests.IsEmpty ? ledger with { Requests = [id] } : ledger;
 

@@ -13,7 +13,8 @@ public sealed record RehearsedResource(string Name, string Type, string Outcome,
 /// <param name="StartMs">From the first start until the last probe passed, in milliseconds.</param>
 /// <param name="TakeoverMs">What a takeover by that node would take with such a start, from the loss of the owner, in milliseconds; null when it was not whole, or has no owner to lose.</param>
 /// <param name="FrozenMs">How long the owner held the role's disks still for it, in milliseconds: the longest that anybody who writes there waited. Null when it did not.</param>
-public sealed record RehearsalAnswer(string Role, string Node, bool Passed, bool Whole, double StartMs, double? TakeoverMs, IReadOnlyList<RehearsedResource> Resources, double? FrozenMs = null)
+public sealed record RehearsalAnswer(string Role, string Node, bool Passed, bool Whole, double StartMs,
+    double? TakeoverMs, IReadOnlyList<RehearsedResource> Resources, double? FrozenMs = null)
 {
     /// <summary>Gets one of the words in <see cref="RehearsalVerdicts"/>; null from an earlier release.</summary>
     public string? Verdict { get; init; }

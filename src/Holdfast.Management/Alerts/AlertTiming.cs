@@ -24,7 +24,7 @@ internal static class AlertTiming
     /// <summary>A channel for which more messages wait is paced.</summary>
     public const int Burst = 4;
 
-    /// <summary>The pause of a paced channel after each message, and the shortest that a receiver can ask for.</summary>
+    /// <summary>The pause of a paced channel after each message, and the shortest one that is asked for.</summary>
     public static readonly TimeSpan Pace = TimeSpan.FromSeconds(1);
 
     /// <summary>A channel counts as failing when its receiver's pauses delay a message for this long.</summary>

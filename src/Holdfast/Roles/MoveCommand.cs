@@ -24,7 +24,10 @@ internal static class MoveCommand
         var wait = Arguments.Wait();
         var timeout = Arguments.Timeout();
         var end = BusyDisks.Option();
-        return new Verb("move", "Move a role to another node, stopping it first. For a replicated database, this is a switchover. A virtual machine migrates live.", "holdfast role move web", "holdfast role move web --to b --wait")
+        return new Verb("move",
+            "Move a role to another node, stopping it first. For a replicated database, this is a switchover. "
+                + "A virtual machine migrates live.",
+            "holdfast role move web", "holdfast role move web --to b --wait")
             { role, to, wait, timeout, end }
             .Destructive((run, stop) => RolePreviews.MoveAsync(run.Agent, run.Get(role), NodeName.Normalize(run.Get(to)), stop))
             .Does((run, cancellationToken) => RunAsync(

@@ -1,4 +1,5 @@
 using Holdfast.Agent.Resources.DataIdentity;
+using Holdfast.Agent.Resources.Services;
 using Holdfast.Cluster.Data;
 using Holdfast.Contracts.Nodes;
 

@@ -78,7 +78,7 @@ public sealed class RunRequestTests
     private void Start()
     {
         var start = Assert.IsType<JobDecision.Start>(JobPlanner.Decide(Job, _ledger, null, _now, new()));
-        var attempt = new RunAttempt(new(1), 0, new NodeName("a"), $"{_now}");
+        var attempt = new RunAttempt(new(1, 1), 0, new NodeName("a"), $"{_now}");
         Apply(_ledger.Begin(start.Run, start.Due, attempt, _now, start.Reason));
     }
 

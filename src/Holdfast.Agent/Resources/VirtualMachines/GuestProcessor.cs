@@ -1,5 +1,6 @@
 using Holdfast.Agent.Resources.Processes;
 using Holdfast.Cluster.Roles;
+using Holdfast.Configuration;
 using Holdfast.Linux.Processes;
 using Holdfast.Linux.Qemu;
 
