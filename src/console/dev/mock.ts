@@ -53,7 +53,10 @@ const routes: [string, Answer][] = [
   ['POST /roles/{role}/resources/{resource}/restart', () => done('It is restarted.')],
   ['POST /apply', () => ({ changes: [{ role: 'web', action: 'change', fields: [{ path: 'preferred-owners', before: '[a]', after: '[a, b]' }], restarts: [] }] })],
   ['GET /what-if', ({ query }) => ({ down: (query.get('down') ?? '').split(','), store: 'works', votes: '2 of 3', roles: outlook })],
-  ['GET /failures', () => [{ down: ['a'], store: 'works', moves: ['orders to b'], offline: [], needsWord: [], writesBlocked: [] }, { down: ['a', 'b'], store: 'no-quorum', moves: [], offline: ['orders', 'web'], needsWord: [], writesBlocked: [] }] satisfies FailureOutlook[]],
+  ['GET /failures', () => [
+    { down: ['a'], store: 'works', moves: ['orders to b'], offline: [] },
+    { down: ['a', 'b'], store: 'no-quorum', moves: [], offline: ['orders', 'web'] },
+  ].map(row => ({ ...row, needsWord: [], writesBlocked: [], differing: null })) satisfies FailureOutlook[]],
   ['GET /doctor', () => ({ works: true, findings: [{ node: 'c', check: 'disk', level: 'warning', what: '4 % of /var is free.', do: 'Make room.' }, { node: 'a', check: 'clock', level: 'ok', what: 'It is 2 ms from the others.' }] })],
   ['GET /upgrade', () => ({ format: 3, newest: 3, nodes: [{ node: 'a', agent: '0.9.0', leash: '0.9.0', installed: '0.9.1', format: 3 }] })],
   ['GET /access', () => [{ subject: 'group:ops', level: 'operator', label: null }]],

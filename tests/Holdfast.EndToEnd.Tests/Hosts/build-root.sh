@@ -8,7 +8,7 @@ cache=/var/cache/holdfast-tests/hosts
 services='nginx nginx-common mariadb-server redis-server postgresql postgresql-common'
 installed="$services etcd-server systemd systemd-sysv dbus libpam-systemd iproute2 nftables procps curl apt-utils"
 installed+=' ca-certificates tzdata libsqlite3-0 e2fsprogs'
-optional='haproxy ufw unattended-upgrades podman crun podman-compose busybox-static'
+optional='haproxy ufw unattended-upgrades podman crun podman-compose busybox-static ansible-core openssh-server'
 root=$cache/$suite-$(sha256sum <<<"$installed $optional" | cut -c1-8)
 
 # Hosts have no route out. They install the optional packages, and reinstall the services, from a local repository.

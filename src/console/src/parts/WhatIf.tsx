@@ -45,6 +45,11 @@ export function WhatIf({ nodes }: { nodes: string[] }) {
               { title: 'Fails over', cell: row => some(row.moves) || '–' },
               { title: 'Offline', cell: row => some(row.offline) || '–' },
               { title: 'Writes blocked', cell: row => some(row.writesBlocked) || '–', when: failures.data.some(row => row.writesBlocked.length > 0) },
+              {
+                title: 'Set-up differs on the new owner',
+                cell: row => some(row.differing ?? []) || '–',
+                when: failures.data.some(row => row.differing?.length),
+              },
               { title: 'Needs manual fencing', cell: row => some(row.needsWord) || '–' },
             ]} />
           </div>
