@@ -378,7 +378,8 @@ internal sealed record RoleMachine
         var actions = ImmutableArray.CreateBuilder<RoleAction>();
         if (next.Observing && !next.Leaving) return next.TakeUpHeld();
         if (next.GivenUp is null || next.Leaving) next = next.WithHeldThatMustStop().SpreadCycles();
-        var stoodOn = next.Cells.Values.Where(cell => cell.State != OnlineState.Offline).SelectMany(next.Beneath).ToHashSet();
+        var stoodOn = next.Cells.Values.Where(cell => cell.State != OnlineState.Offline || cell.Held)
+            .SelectMany(next.Beneath).ToHashSet();
         foreach (var (name, cell) in next.Cells)
         {
             var up = next.ShouldBeUp(name, cell);
@@ -390,7 +391,7 @@ internal sealed record RoleMachine
                     actions.Add(new RoleAction.Start(name));
                     break;
                 case OnlineState.Online or OnlineState.Starting or OnlineState.Failed
-                    when !up && (next.GivenUp is null || next.Leaving || cell.Abandoned) && !stoodOn.Contains(name):
+                    when !up && next.MayStop(cell) && !stoodOn.Contains(name):
                     next = next.With(name, cell with { State = OnlineState.Stopping, Reason = cell.State == OnlineState.Failed ? cell.Reason : "stopping" });
                     actions.Add(new RoleAction.Stop(name));
                     break;
@@ -411,6 +412,11 @@ internal sealed record RoleMachine
     /// <summary>What an agent before this one left running and no start will take up is online, not offline: so it is stopped like anything else, in its turn. Also when it is wanted again by then: nobody watches it.</summary>
     private RoleMachine WithHeldThatMustStop() => Cells.Where(c => c.Value is { Held: true, State: OnlineState.Offline } && (Leaving || !IsWanted(c.Key) || Beneath(c.Value).Exists(IsGoingDown)))
         .Aggregate(this, (next, c) => next.With(c.Key, c.Value with { State = OnlineState.Online, Reason = "left running by the previous agent", Held = false, Cycle = true }));
+
+    /// <summary>After giving up, only an abandoned resource and its dependents stop before the role leaves.</summary>
+    private bool MayStop(ResourceCell cell) =>
+        GivenUp is null || Leaving || cell.Abandoned
+        || Beneath(cell).Exists(name => Cells.TryGetValue(name, out var below) && below.Abandoned);
 
     private bool ShouldBeUp(ResourceName name, ResourceCell cell) => !Leaving && GivenUp is null && !cell.Cycle && !cell.Abandoned && IsWanted(name);
 

@@ -1,5 +1,3 @@
-using FsCheck;
-using FsCheck.Fluent;
 using Holdfast.Agent.Roles;
 using Holdfast.Cluster.Leases;
 using Holdfast.Cluster.Naming;
@@ -15,15 +13,16 @@ public sealed class RoleMachineProperties
 
     [Fact]
     public void Order_is_kept_nothing_is_asked_twice_and_leaving_ends_everything_whatever_happens() =>
-        Prop.ForAll(Gen.Choose(0, int.MaxValue - 1).ToArbitrary(), Holds).Check(Config.QuickThrowOnFailure.WithMaxTest(4000));
+        Assert.All(Enumerable.Range(0, 4000), Holds);
 
     /// <summary>Scripts that found a mistake once.</summary>
     [Theory]
     [InlineData(1586825705)] // What was given up for good was still stopping when a new declaration came, which was no new chance for it then.
     [InlineData(1227665524)] // What an agent before had left was wanted again while it waited to be stopped, and stayed online without being watched.
+    [InlineData(1003884634)] // An abandoned resource was stopped beneath one that an earlier agent had left running.
     public void A_script_that_found_a_mistake_finds_it_no_more(int seed) => Holds(seed);
 
-    private static bool Holds(int seed)
+    private static void Holds(int seed)
     {
         var random = new Random(seed);
         var script = new Script(Declaration(random), held: seed % 2 == 0 ? [.. Names.Where(_ => random.Next(3) > 0)] : []);
@@ -36,7 +35,6 @@ public sealed class RoleMachineProperties
         for (var step = random.Next(10); step > 0; step--) script.Step(random);
         script.ComeToRest(random);
         Assert.True(script.Machine.IsOffline, $"seed {seed}: left, but {script.Describe()}");
-        return true;
     }
 
     private static RoleSpec Declaration(Random random, RoleSpec? before = null)

@@ -82,6 +82,17 @@ public sealed class RoleMachineTests
     }
 
     [Fact]
+    public void A_dependent_does_not_keep_a_database_running_beside_its_disk()
+    {
+        var role = new MachineRole(Chain).Begin();
+        role.AnswerAll();
+
+        Assert.Equal("-app", role.Take(new RoleInput.Failed(new("db"), "elsewhere") { IsFinal = true }).Asked);
+
+        Assert.Equal("-db", role.AnswerAll());
+    }
+
+    [Fact]
     public void Leaving_in_the_middle_of_a_start_stops_what_was_started_and_starts_nothing_more()
     {
         var role = new MachineRole(Chain).Begin().CameOnline("disk");

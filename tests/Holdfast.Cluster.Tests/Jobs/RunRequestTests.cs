@@ -38,7 +38,7 @@ public sealed class RunRequestTests
 
         Assert.Equal("second", Request("second", isFresh));
         Assert.Equal("second", Request("third", isFresh));
-        Assert.Equal(["second"], _ledger.Requests);
+        Assert.Equal("second", Assert.Single(_ledger.Requests));
     }
 
     [Fact]
