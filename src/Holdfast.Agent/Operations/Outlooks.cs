@@ -1,4 +1,5 @@
 using Holdfast.Cluster;
+using Holdfast.Cluster.Data;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Planning;
@@ -39,6 +40,8 @@ internal static class Outlooks
         if (!outlook.Quorum.Holds && outlook.Moves.Length > 0)
             reasons.Add($"A drain would move the roles of {node} as listed, but they would stop when it reboots.");
         reasons.AddRange(outlook.Stay.Values.Select(because => because.Sentence));
+        var failures = outlook.Moves.SelectMany(move => KnownFailures(view, move.Role, move.To)).ToList();
+        reasons.AddRange(failures);
         reasons.AddRange(
             from move in outlook.Moves
             from difference in ServiceDifferences.Between(view, move.Role, node, move.To)
@@ -53,7 +56,7 @@ internal static class Outlooks
         if (view.SyncsWith(endpoint => endpoint.Node == node) is { Count: > 0 } syncs) reasons.Add($"These syncs have an endpoint on {node} and catch up when it is back: {string.Join(", ", syncs)}.");
         if (outlook.HasNone.Count > 0) reasons.Add($"These roles cannot fail over even now: {string.Join(", ", outlook.HasNone)}.");
         return new RebootAnswer(
-            node.Value, outlook.Yes, reasons,
+            node.Value, outlook.Yes && failures.Count == 0, reasons,
             [
                 .. outlook.Moves.Where(move => !view.IsSync(move.Role)).Select(move => (move, told: TakeoverForecast.OfMove(view, move.Role, move.To)))
                     .Select(m => new RoleOutlook(m.move.Role.Value, node.Value, m.move.To.Value, "moves", m.told.Expected?.TotalMilliseconds, m.told.Basis)),
@@ -84,6 +87,13 @@ internal static class Outlooks
         }),
     ];
 
+    /// <summary>The planner still tries such a node, because it may have been repaired since.</summary>
+    private static IEnumerable<string> KnownFailures(ClusterView view, RoleName role, NodeName node) =>
+        from one in DataProblems.Of(view, role)
+        where one.Problem.Node == node.Value
+        select $"Role {role} did not find its data when it last started on {node}. "
+            + $"{one.Problem.Message} {one.Problem.Hint}";
+
     private static IEnumerable<string> DatabaseNotes(ClusterView view, RebootOutlook outlook) =>
         from role in view.Replicated()
         where view.CopyOn(role.Name, outlook.Node) is not null
@@ -100,8 +110,9 @@ internal static class Outlooks
         if (!moved.Contains(role.Name)) return new(role.Name.Value, from?.Value, from?.Value, "stays", null, "Its owner is not affected.");
         var to = outcome.Placements[role.Name].Owner!.Value;
         var told = TakeoverForecast.OfLoss(view, role.Name, to).After(LowerTiers(view, moved, role));
-        var reason = ServiceDifferences.Between(view, role.Name, from, to).Aggregate(
-            told.Basis + Loss(view, role, to), (text, one) => $"{text.TrimEnd('.')}. {one.Message} {one.Hint}");
+        var reason = KnownFailures(view, role.Name, to)
+            .Concat(ServiceDifferences.Between(view, role.Name, from, to).Select(one => $"{one.Message} {one.Hint}"))
+            .Aggregate(told.Basis + Loss(view, role, to), (text, note) => $"{text.TrimEnd('.')}. {note}");
         return new(role.Name.Value, from?.Value, to.Value, "moves", told.Expected?.TotalMilliseconds, reason);
     }
 

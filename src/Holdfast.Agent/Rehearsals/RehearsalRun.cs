@@ -107,7 +107,9 @@ internal sealed class RehearsalRun(RehearsalScript script) : IDisposable
     {
         "ip-address" => null,
         "process" or "script" when RunAs.Of(resource, new NodeName(script.Node)).User is var user && Account.Find(user) is not { IsRoot: false } =>
-            $"Its user, {user}, is root or does not exist on this node. Root processes cannot be isolated.",
+            Account.Find(user) is null
+                ? $"Its user, {user}, does not exist on this node."
+                : "It runs as root, and root's processes cannot be isolated.",
         "process" or "script" => null,
         "disk" when DiskSource.Of(resource) is DiskSource.Replicated =>
             "A replicated disk cannot be read on its secondary.",

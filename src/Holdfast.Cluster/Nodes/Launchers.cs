@@ -32,20 +32,28 @@ public static class Launchers
         words.Any(word => word.Contains("--cgroups=split", StringComparison.Ordinal));
 
     /// <summary>Returns the first launcher that a shell script or command line starts work with, or null.</summary>
-    public static string? FindIn(string script) =>
-        (
+    public static string? FindIn(string script)
+    {
+        var commands = (
             from line in script.Replace("\\\n", " ", StringComparison.Ordinal).Split('\n')
             where !line.TrimStart().StartsWith('#')
             from command in line.Split(';', '|', '&')
-            let words = command.Split([' ', '\t', '"', '\'', '(', ')', '`'], StringSplitOptions.RemoveEmptyEntries)
-            where !StaysInside(words)
+            select command.Split([' ', '\t', '"', '\'', '(', ')', '`'], StringSplitOptions.RemoveEmptyEntries)
+        ).ToList();
+        var variables = script.Split('\n').Select(line => line.Trim().Split('=', 2)).Where(pair => pair.Length == 2);
+        var values = variables.ToLookup(pair => pair[0].Split(' ')[^1], pair => pair[1].Trim('"', '\'').Split(' ')[0]);
+        return (
+            from words in commands
+            where words is not ["echo" or "printf" or "logger", ..] && !StaysInside(words)
             from word in words.Index()
-            let program = Path.GetFileName(word.Item)
+            let value = word.Item.StartsWith('$') ? values[word.Item.Trim('$', '{', '}')].LastOrDefault() : null
+            let program = Path.GetFileName(value ?? word.Item)
             where
                 (Starters.Contains(program) && word.Index == words.TakeWhile(IsPrefix).Count())
                 || (Clients.Contains(program) && words.Skip(word.Index + 1).Any(StartVerbs.Contains))
             select program
         ).FirstOrDefault();
+    }
 
     /// <summary>Returns the command that starts a <c>process</c> or <c>script</c>; none for other types.</summary>
     public static IReadOnlyList<string> CommandOf(ResourceSpec resource) =>

@@ -8,10 +8,10 @@ namespace Holdfast.Cluster.Nodes;
 public static class ServiceDifferences
 {
     public const string Hint =
-        "Copy the right version to the other nodes, or let the role install it with a 'files' resource. "
+        "Make the nodes alike. A 'files' resource installs a file on whichever node runs the role. "
         + $"If the difference is intended, list it under '{ServiceSetup.AcceptKey}' in the service resource.";
 
-    private const int MostNamed = 5;
+    private const int MostNamed = 10;
 
     /// <summary>Returns the differences that a move between two nodes would meet, by their last reports.</summary>
     public static IEnumerable<ServiceProblem> Between(ClusterView view, RoleName role, NodeName? from, NodeName? to) =>
@@ -58,7 +58,7 @@ public static class ServiceDifferences
         if (differences.Count == 0)
             return null;
         var named = differences.Take(MostNamed).Select(part => $"{part} ({Versions(part, nodes)})");
-        var more = differences.Count > MostNamed ? $" and {differences.Count - MostNamed} more files" : "";
+        var more = differences.Count > MostNamed ? $" and {differences.Count - MostNamed} more" : "";
         return $"{nodes[0].Setup.Unit} differs between nodes: {string.Join(", ", named)}{more}.";
     }
 

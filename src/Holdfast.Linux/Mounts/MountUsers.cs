@@ -32,14 +32,13 @@ public static class MountUsers
     {
         var own = Table.Of("self");
         var original = own.Mounts.Find(one => one.Id == mount.Id && one.Device == mount.DeviceNumber);
-        var origin =
-            original is not null && own.ParentOf(original) is { IsShared: true } ? own.OriginOf(original) : null;
+        var here = own.Mounts.FindAll(one => one.Device == mount.DeviceNumber);
         var ownNamespace = ProcessFiles.MountNamespaceOf("self");
         var elsewhere =
             from id in ProcessFiles.Others()
             group id by ProcessFiles.MountNamespaceOf($"{id}") into members
             where members.Key is not null && members.Key != ownNamespace
-            from copy in Remaining(Table.Of($"{members.First()}")).Take(1)
+            from copy in Remaining(Table.Of($"{members.First()}"), here).Take(1)
             from id in members
             select new MountUser(id, ProcessFiles.NameOf(id), copy.Target);
         return
@@ -49,15 +48,21 @@ public static class MountUsers
                 .Select(id => new MountUser(id, ProcessFiles.NameOf(id)))
                 .Concat(elsewhere)
                 .DistinctBy(user => user.ProcessId),
-            .. Remaining(own).Where(one => one != original).Select(one => new MountUser(0, "", one.Target)),
+            .. Remaining(own, here.FindAll(one => one == original))
+                .Where(one => one != original)
+                .Select(one => new MountUser(0, "", one.Target)),
         ];
 
         // An unmount also removes the copies that propagation made, such as those of systemd's services.
-        IEnumerable<Entry> Remaining(Table table) =>
-            table.Mounts.Where(one =>
+        IEnumerable<Entry> Remaining(Table table, List<Entry> unmounted)
+        {
+            var shared = unmounted.Where(one => own.ParentOf(one) is { IsShared: true });
+            var origins = shared.Select(own.OriginOf).OfType<string>().ToList();
+            return table.Mounts.Where(one =>
                 one.Device == mount.DeviceNumber
-                && !(origin is not null && table.ParentOf(one) is { Receives: true } && table.OriginOf(one) == origin)
+                && !(table.ParentOf(one) is { Receives: true } && origins.Contains(table.OriginOf(one) ?? ""))
             );
+        }
     }
 
     private sealed record Entry(string Id, string Parent, string Device, string Root, string Target, string[] Tags)

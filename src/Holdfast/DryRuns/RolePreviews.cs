@@ -20,6 +20,7 @@ internal static class RolePreviews
         [
             $"Would take {Describe(role)} offline.",
             .. Resources(role),
+            .. DiskNote(role, "The stop would end them, unless the disk has force-unmount: no."),
             .. DryRun.List("Roles that depend on it would stop first", Dependents(cluster, name)),
         ];
     }
@@ -64,7 +65,12 @@ internal static class RolePreviews
                         hint
                     )
             );
-        return [$"Would move {Describe(role)} to {chosen.Node}.", .. Resources(role)];
+        return
+        [
+            $"Would move {Describe(role)} to {chosen.Node}.",
+            .. Resources(role),
+            .. DiskNote(role, "The move is refused if there are any."),
+        ];
     }
 
     public static async Task<string[]> FailbackAsync(
@@ -231,6 +237,11 @@ internal static class RolePreviews
 
     private static string[] Resources(RoleSummary role) =>
         DryRun.List("Its resources", role.Resources.Select(one => $"{one.Name} ({one.Type})"));
+
+    private static string[] DiskNote(RoleSummary role, string consequence) =>
+        role.Owner is not null && role.Resources.Any(one => one.Type == "disk")
+            ? [$"A dry run does not look for other processes that use its disks. {consequence}"]
+            : [];
 
     private static IEnumerable<string> Dependents(ClusterStatus cluster, string volume) =>
         cluster.ClusterVolumes?.FirstOrDefault(one => one.Name == volume)?.Dependents.Select(one => one.Role) ?? [];

@@ -28,7 +28,8 @@ internal static class DeletionWait
             {
                 if (time.GetElapsedTime(begun) > limit)
                     throw new WaitTimeoutException(
-                        $"Role {name} is deleted, but {service.Service} is still gated on {string.Join(", ", nodes)}.",
+                        $"Role {name} is deleted, but {service.Service} cannot be started yet on "
+                            + $"{string.Join(", ", nodes)}.",
                         "See 'holdfast events'."
                     );
                 await Task.Delay(PollInterval, time, stop);
@@ -51,7 +52,7 @@ internal static class DeletionWait
         }
         catch (HoldfastException error)
         {
-            run.Report.Warn($"{service.Service} may still be gated on some nodes: {error.Message}");
+            run.Report.Warn($"A node that is down releases {service.Service} when it returns. {error.Message}");
             return null;
         }
     }

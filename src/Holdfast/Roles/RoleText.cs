@@ -14,6 +14,8 @@ internal static class RoleText
         var owner = role.Owner is null ? "" : $" on {report.Palette.Bold(role.Owner)}";
         report.Line($"Role {report.Palette.Bold(role.Name)}: {report.Palette.State(Phrases.StateOf(role))}{owner}, epoch {role.Epoch}, desired state {Phrases.Word(role.Desired)}");
         if (role.Reason.Length > 0) TextWrap.Write(report.Out, role.Reason, report.Width, indent: 2);
+        foreach (var problem in role.ServiceProblems ?? [])
+            TextWrap.Write(report.Out, $"! {problem.Message} {problem.Hint}", report.Width, indent: 2, hang: 2);
         LastOutputText.Write(role, report.Out);
     }
 

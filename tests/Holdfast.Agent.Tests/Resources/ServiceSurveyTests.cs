@@ -24,6 +24,16 @@ public sealed class ServiceSurveyTests
     }
 
     [Fact]
+    public void A_backup_file_counts_where_the_server_loads_it()
+    {
+        using var etc = new TempDirectory();
+        var backup = Path.Join(Directory.CreateDirectory(etc["sites-enabled"]).FullName, "default.bak");
+        File.WriteAllText(backup, "server {}");
+
+        Assert.Equal([backup], new ConfigurationDigests(_ => false).Read([etc.Path]).Keys);
+    }
+
+    [Fact]
     public void A_large_directory_has_one_digest_that_changes_with_any_file()
     {
         using var etc = new TempDirectory();

@@ -28,6 +28,8 @@ public sealed class ServiceDifferenceTests
     [InlineData("sh -c 'cd /srv && exec podman run --rm app'", "podman")]
     [InlineData("set -e\nvirsh \\\n  start guest", "virsh")]
     [InlineData("exec systemd-run --wait app", "systemd-run")]
+    [InlineData("PODMAN=/usr/bin/podman\nexec \"${PODMAN}\" run app", "podman")]
+    [InlineData("test -d /tmp || echo \"run systemctl start dbus\"", null)]
     [InlineData("podman run --cgroups=split app", null)]
     [InlineData("# docker run app\n./server", null)]
     [InlineData("docker ps; ./server start", null)]

@@ -54,6 +54,34 @@ public sealed class BusyDiskTests(ThreeNodesWithDisk lab) : IClassFixture<ThreeN
     }
 
     [ClusterFact]
+    public async Task A_stop_spares_the_processes_that_only_inherited_a_bind_mount()
+    {
+        await StartAsync();
+        await A.ShellAsync("mkdir -p /srv/bound; mount --bind /srv/orders /srv/bound");
+        await StartUsersAsync("exec unshare --mount --propagation slave sleep 601", Namespace);
+
+        await Cluster.CommandAsync(A, "role", "stop", "orders", "--wait");
+
+        Assert.Equal((true, true), (Runs("601"), Runs("602")));
+        await A.ShellAsync("! mountpoint /srv/bound");
+    }
+
+    [ClusterFact]
+    public async Task A_move_detaches_a_mount_below_the_disk_and_leaves_its_source_alone()
+    {
+        await StartAsync();
+        await A.ShellAsync(
+            "mkdir -p /srv/source /srv/orders/jail; mount -t tmpfs outer /srv/source; mkdir /srv/source/inner;"
+                + "mount -t tmpfs inner /srv/source/inner; mount --rbind /srv/source /srv/orders/jail"
+        );
+
+        await Cluster.CommandAsync(A, "role", "move", "orders", "--to", "b", "--wait");
+
+        Assert.Contains("Unmounted /srv/orders/jail", await Cluster.CommandAsync(A, "events", "--json"));
+        await A.ShellAsync("mountpoint /srv/source/inner && umount --recursive /srv/source");
+    }
+
+    [ClusterFact]
     public async Task A_stuck_move_is_taken_back_and_can_be_repeated()
     {
         await StartAsync("force-unmount: no");

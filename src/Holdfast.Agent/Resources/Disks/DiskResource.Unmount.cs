@@ -58,14 +58,29 @@ internal sealed partial class DiskResource
         }
         catch (HoldfastException error) when (_users is not null)
         {
-            if (_users.Find() is not [_, ..] left)
+            var cause =
+                _users.Find() is [_, ..] left ? MountUser.Describe(left)
+                : _users.FindSubmounts() is [var below, ..] ? $"the mount {below.Target}"
+                : null;
+            if (cause is null)
                 throw;
-            throw ResourceFailure.Of("stop-failed", $"{Target} is in use by {MountUser.Describe(left)}.", inner: error);
+            var role = context.Role.Name;
+            throw ResourceFailure.Of(
+                "stop-failed",
+                $"{Target} is in use by {cause}. Free it, or run the role here again: holdfast role start {role}; "
+                    + $"holdfast role move {role} --to {context.Node}",
+                inner: error
+            );
         }
     }
 
-    private Task EndUsersAsync(OutsideUsers users) =>
-        users.EndAsync(IsStillMountedAsync, message => context.Tell("resource.user-ended", message));
+    private async Task EndUsersAsync(OutsideUsers users)
+    {
+        await users.DetachSubmountsAsync(IsStillMountedAsync, Report);
+        await users.EndAsync(IsStillMountedAsync, Report);
+
+        void Report(string message) => context.Tell("resource.user-ended", message);
+    }
 
     private async Task<bool> IsStillMountedAsync() =>
         (await context.Leash.GetStateAsync(CancellationToken.None)).Units.Any(unit =>

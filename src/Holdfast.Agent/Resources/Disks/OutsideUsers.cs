@@ -20,6 +20,9 @@ internal sealed class OutsideUsers(MountedFileSystem mount, RoleSpec role, TimeP
     // On btrfs, files have another number than their mount.
     private readonly string? _subvolume = mount.FileSystem == "btrfs" ? ProcessFiles.DeviceOf(mount.Target) : null;
 
+    // Where this namespace has or had the disk, bind mounts included.
+    private readonly HashSet<string> _mountPoints = [mount.Target];
+
     public string Target => mount.Target;
 
     public List<MountUser> Find()
@@ -48,17 +51,12 @@ internal sealed class OutsideUsers(MountedFileSystem mount, RoleSpec role, TimeP
         if (users.Count == 0 || !await isNeeded())
             return;
 
-        // A namespace that only inherited the mount loses it, as if the unmount had propagated.
-        var copies = users.FindAll(user =>
-            user.ProcessId != 0 && user.MountPoint == mount.Target && ProcessFiles.HasOwnRoot(user.ProcessId)
-        );
-        foreach (var copy in copies.DistinctBy(user => ProcessFiles.MountNamespaceOf($"{user.ProcessId}")))
-        {
-            if (await TryRunAsync("nsenter", $"--target={copy.ProcessId}", "--mount", "umount", "--lazy", mount.Target))
-                report($"Removed the copy of {mount.Target} that was kept by {copy}.");
-        }
+        var binds = users.FindAll(user => user.ProcessId == 0);
+        _mountPoints.UnionWith(binds.Select(bind => bind.MountPoint!));
+        while (await RemoveCopiesAsync(users, report) && await isNeeded())
+            users = Find();
 
-        var processes = users.Except(copies).Where(user => user.ProcessId > Init).ToList();
+        var processes = users.FindAll(user => user.ProcessId > Init && !HasOnlyACopy(user));
         foreach (var process in processes.Where(one => LibC.kill(one.ProcessId, SignalNames.Terminate) == 0))
             report($"Ended {process}, which used {mount.Target}.");
         for (var begun = time.GetTimestamp(); processes.Count > 0 && time.GetElapsedTime(begun) < Grace; )
@@ -70,11 +68,67 @@ internal sealed class OutsideUsers(MountedFileSystem mount, RoleSpec role, TimeP
         // An interactive shell ignores SIGTERM.
         foreach (var process in processes)
             _ = LibC.kill(process.ProcessId, Kill);
-        foreach (var bind in users.Where(user => user.ProcessId == 0))
+        foreach (var bind in binds)
         {
             if (await isNeeded() && await TryRunAsync("umount", "--", bind.MountPoint!))
                 report($"Unmounted {bind}, which used {mount.Target}.");
         }
+    }
+
+    /// <summary>Lists the mounts on the disk's directories. The role's own services may have made them.</summary>
+    public List<MountedFileSystem> FindSubmounts() =>
+        [
+            .. MountTable
+                .Read()
+                .Where(one => one.Target != mount.Target && RoleDisks.IsWithin(one.Target, mount.Target))
+                .Reverse(),
+        ];
+
+    /// <summary>Detaches the submounts, except disks and FUSE mounts, which may be Holdfast's own.</summary>
+    public async Task DetachSubmountsAsync(Func<Task<bool>> isNeeded, Action<string> report)
+    {
+        var all = FindSubmounts();
+        if (all.Count == 0 || all.Exists(MayBeManaged) || !await isNeeded())
+            return;
+        foreach (var top in all.Where(one => !all.Exists(other => IsBelow(one, other))))
+        {
+            // Otherwise the unmount of a bind mount of /dev would propagate to /dev/pts.
+            if (
+                await TryRunAsync("mount", "--make-rprivate", "--", top.Target)
+                && await TryRunAsync("umount", "--lazy", "--", top.Target)
+            )
+                report($"Unmounted {top.Target}, which was mounted below {mount.Target}.");
+        }
+
+        static bool IsBelow(MountedFileSystem one, MountedFileSystem other) =>
+            one.Target != other.Target && RoleDisks.IsWithin(one.Target, other.Target);
+
+        static bool MayBeManaged(MountedFileSystem one) =>
+            one.FileSystem.StartsWith("fuse", StringComparison.Ordinal)
+            || (one.Root == "/" && one.Device.StartsWith("/dev/", StringComparison.Ordinal));
+    }
+
+    private bool HasOnlyACopy(MountUser user) =>
+        user is { ProcessId: not 0, MountPoint: { } path }
+        && _mountPoints.Contains(path)
+        && ProcessFiles.HasOwnRoot(user.ProcessId);
+
+    /// <summary>A namespace that only inherited a mount loses it, as if the unmount had propagated.</summary>
+    private async Task<bool> RemoveCopiesAsync(List<MountUser> users, Action<string> report)
+    {
+        var isRemoved = false;
+        foreach (var copy in users.Where(HasOnlyACopy).DistinctBy(one => NamespaceOf(one.ProcessId)))
+        {
+            var path = copy.MountPoint!;
+            if (!await TryRunAsync("nsenter", $"--target={copy.ProcessId}", "--mount", "umount", "--lazy", path))
+                continue;
+            report($"Removed the copy of {mount.Target} that was kept by {copy}.");
+            isRemoved = true;
+        }
+
+        return isRemoved;
+
+        static string? NamespaceOf(int process) => ProcessFiles.MountNamespaceOf($"{process}");
     }
 
     private async Task<bool> TryRunAsync(string program, params string[] arguments) =>

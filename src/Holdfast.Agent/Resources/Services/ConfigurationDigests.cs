@@ -46,7 +46,9 @@ internal sealed class ConfigurationDigests(Func<string, bool> isIgnored)
 
     private List<(string Path, string Digest)> Walk(string path, int level)
     {
-        if (isIgnored(path) || IsLeftover(Path.GetFileName(path)))
+        // Debian's nginx loads every file in sites-enabled, whatever its name.
+        var isLoaded = Path.GetDirectoryName(path)?.EndsWith("/sites-enabled", StringComparison.Ordinal) == true;
+        if (isIgnored(path) || (!isLoaded && IsLeftover(Path.GetFileName(path))))
             return [];
         try
         {
