@@ -67,18 +67,23 @@ public sealed class BusyDiskTests(ThreeNodesWithDisk lab) : IClassFixture<ThreeN
     }
 
     [ClusterFact]
-    public async Task A_move_detaches_a_mount_below_the_disk_and_leaves_its_source_alone()
+    public async Task A_move_detaches_a_mount_below_the_disk_but_only_names_a_nested_one()
     {
         await StartAsync();
         await A.ShellAsync(
-            "mkdir -p /srv/source /srv/orders/jail; mount -t tmpfs outer /srv/source; mkdir /srv/source/inner;"
-                + "mount -t tmpfs inner /srv/source/inner; mount --rbind /srv/source /srv/orders/jail"
+            "cd /srv/orders; mkdir -p single jail; mount -t tmpfs none single; mount -t tmpfs none jail;"
+                + "mkdir jail/inner; mount -t tmpfs none jail/inner"
         );
 
-        await Cluster.CommandAsync(A, "role", "move", "orders", "--to", "b", "--wait");
+        await Cluster.CommandAsync(A, "role", "move", "orders", "--to", "b");
 
-        Assert.Contains("Unmounted /srv/orders/jail", await Cluster.CommandAsync(A, "events", "--json"));
-        await A.ShellAsync("mountpoint /srv/source/inner && umount --recursive /srv/source");
+        await lab.UntilAsync(
+            async () => (await Cluster.RoleAsync(B, "orders")).Text("reason").Contains("mount /srv/orders/jail/inner"),
+            "the nested mount is named"
+        );
+        await A.ShellAsync("umount --recursive /srv/orders/jail");
+        await lab.OnlineAsync("orders", B);
+        Assert.Contains("Unmounted /srv/orders/single", await Cluster.CommandAsync(A, "events", "--json"));
     }
 
     [ClusterFact]

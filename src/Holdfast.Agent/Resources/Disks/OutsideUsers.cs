@@ -84,24 +84,22 @@ internal sealed class OutsideUsers(MountedFileSystem mount, RoleSpec role, TimeP
                 .Reverse(),
         ];
 
-    /// <summary>Detaches the submounts, except disks and FUSE mounts, which may be Holdfast's own.</summary>
+    /// <summary>
+    /// Detaches the submounts. Disks and FUSE mounts stay, because they may be Holdfast's own. So do nested mounts:
+    /// the unmount of dev/pts in a chroot would propagate to the machine's own.
+    /// </summary>
     public async Task DetachSubmountsAsync(Func<Task<bool>> isNeeded, Action<string> report)
     {
         var all = FindSubmounts();
-        if (all.Count == 0 || all.Exists(MayBeManaged) || !await isNeeded())
-            return;
-        foreach (var top in all.Where(one => !all.Exists(other => IsBelow(one, other))))
+        foreach (var single in all.Where(one => !MayBeManaged(one) && !all.Exists(other => AreNested(one, other))))
         {
-            // Otherwise the unmount of a bind mount of /dev would propagate to /dev/pts.
-            if (
-                await TryRunAsync("mount", "--make-rprivate", "--", top.Target)
-                && await TryRunAsync("umount", "--lazy", "--", top.Target)
-            )
-                report($"Unmounted {top.Target}, which was mounted below {mount.Target}.");
+            if (await isNeeded() && await TryRunAsync("umount", "--lazy", "--", single.Target))
+                report($"Unmounted {single.Target}, which was mounted below {mount.Target}.");
         }
 
-        static bool IsBelow(MountedFileSystem one, MountedFileSystem other) =>
-            one.Target != other.Target && RoleDisks.IsWithin(one.Target, other.Target);
+        static bool AreNested(MountedFileSystem one, MountedFileSystem other) =>
+            one.Id != other.Id
+            && (RoleDisks.IsWithin(one.Target, other.Target) || RoleDisks.IsWithin(other.Target, one.Target));
 
         static bool MayBeManaged(MountedFileSystem one) =>
             one.FileSystem.StartsWith("fuse", StringComparison.Ordinal)
