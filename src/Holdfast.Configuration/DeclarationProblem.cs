@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.Json.Serialization;
 
 namespace Holdfast.Configuration;
 
@@ -10,6 +11,10 @@ namespace Holdfast.Configuration;
 /// <param name="Column">The column, from 1.</param>
 public sealed record DeclarationProblem(string Path, string Message, string File, int Line, int Column)
 {
+    /// <summary>Gets the keys that the map accepts, if the mistake is an unknown key.</summary>
+    [JsonIgnore]
+    public IReadOnlyList<string>? KnownKeys { get; init; }
+
     /// <inheritdoc/>
     public override string ToString()
     {

@@ -8,6 +8,7 @@ public sealed class YamlFields
     private readonly YamlReading _reading;
     private readonly OrderedDictionary<string, (YamlScalarNode Key, YamlNode Value)> _left = [];
     private readonly List<string> _known = [];
+    private readonly List<string> _aliases = [];
 
     private YamlFields(YamlReading reading, string path)
     {
@@ -51,6 +52,7 @@ public sealed class YamlFields
     /// <summary>Returns which of two names of one key to take, and reports a map that has both.</summary>
     public string KeyOrAlias(string key, string alias)
     {
+        _aliases.AddRange([key, alias]);
         if (!_left.ContainsKey(key)) return alias;
         if (_left.Remove(alias, out var duplicate))
             _reading.Report(PathOf(alias), $"is an alias of '{key}'; specify only one of them.", duplicate.Key);
@@ -98,9 +100,10 @@ public sealed class YamlFields
     {
         foreach (var (name, (key, _)) in _left)
         {
-            _reading.Report(PathOf(name), NearestName.Of(name, _known) is { } near
+            _reading.ReportUnknownKey(PathOf(name), NearestName.Of(name, _known) is { } near
                 ? $"there is no key '{name}' in a {kind}; did you mean '{near}'?"
-                : $"there is no key '{name}' in a {kind}; available: {string.Join(", ", _known)}.", key);
+                : $"there is no key '{name}' in a {kind}; available: {string.Join(", ", _known)}.", key,
+                [.. _known.Union(_aliases)]);
         }
     }
 }

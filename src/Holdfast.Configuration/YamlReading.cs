@@ -46,6 +46,9 @@ public sealed class YamlReading(string fileName)
 
     public void Report(string path, string message, YamlNode? node) => Add(Locate(path, message, node));
 
+    public void ReportUnknownKey(string path, string message, YamlNode key, IReadOnlyList<string> known) =>
+        Add(Locate(path, message, key) with { KnownKeys = known });
+
     /// <summary>A message with its place in the file.</summary>
     public DeclarationProblem Locate(string path, string message, YamlNode? node)
     {

@@ -27,7 +27,10 @@ internal static class JobDeclaration
         if (YamlFields.Of(root, "", reading) is not { } fields) return null;
         if (fields.TakeText("kind") is var kind && kind != "Job")
         {
-            if (kind is not null) reading.Report("kind", $"is '{kind}'; it must be Job, Sync, Calendar or Policy (policies need the management service). Define roles under 'roles'.", root);
+            const string Kinds = "it must be Job, Sync, Calendar or Policy (policies need the management service). "
+                + "'holdfast apply' and POST /configuration also take Vault, Channel, AlertRule, Report, User, SignIn "
+                + "and Settings. Define roles under 'roles'.";
+            if (kind is not null) reading.Report("kind", $"is '{kind}'; {Kinds}", root);
             return null;
         }
 

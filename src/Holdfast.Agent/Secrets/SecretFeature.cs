@@ -6,6 +6,7 @@ using Holdfast.Agent.Trust;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Planning;
 using Holdfast.Configuration.Secrets;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Secrets;
 using Holdfast.Store.Registry;
 using static Holdfast.Hosting.NodeApi;
@@ -25,6 +26,7 @@ internal sealed class SecretFeature(NodeContext node, SealedSecrets store) : IAg
     {
         routes.Map(SecretApi.List, _ => List(View));
         routes.Map(SecretApi.Put, (http, secret) => PutAsync(Part(http, "name"), secret.Value, http.RequestAborted));
+        routes.Map(SecretApi.Open, http => FindAsync(Part(http, "name"), http.RequestAborted));
         routes.Map(SecretApi.Delete, http => DeleteAsync(Part(http, "name"), http.RequestAborted));
     }
 
@@ -66,6 +68,12 @@ internal sealed class SecretFeature(NodeContext node, SealedSecrets store) : IAg
 
     private static HoldfastException Invalid(string message) =>
         new(ErrorKind.Invalid, "secret.invalid", message, "Nothing was changed.");
+
+    private async Task<ManagementSecret> FindAsync(string name, CancellationToken cancellationToken)
+    {
+        var key = RegistryKeys.EnvironmentSecretPrefix + EntityName.Require(name, "secret");
+        return new(await store.FindAsync(key, cancellationToken));
+    }
 
     private async Task<string> PutAsync(string name, string? value, CancellationToken cancellationToken)
     {

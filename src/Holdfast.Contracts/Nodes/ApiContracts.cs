@@ -216,14 +216,36 @@ public sealed record MaintenanceRequest(double Seconds, string? Reason);
 /// <param name="Calendars">The same of calendars; null when the declaration has none.</param>
 /// <param name="Policies">The same of policies, which the management service takes; null when the declaration has none.</param>
 /// <param name="Warnings">What is valid, but probably not meant; null when there is nothing.</param>
-public sealed record ApplyResponse(IReadOnlyList<RoleChange> Changes, IReadOnlyList<CalendarChange>? Calendars = null, IReadOnlyList<PolicyChange>? Policies = null, IReadOnlyList<string>? Warnings = null);
+public sealed record ApplyResponse(IReadOnlyList<RoleChange> Changes, IReadOnlyList<CalendarChange>? Calendars = null, IReadOnlyList<PolicyChange>? Policies = null, IReadOnlyList<string>? Warnings = null)
+{
+    /// <summary>Gets the changes of vaults, channels, alert rules, reports, users, sign-in and settings.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<ObjectChange>? Objects { get; init; }
+
+    /// <summary>Gets what pruning deletes, each as <c>KIND/NAME</c>; null without pruning.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Removals { get; init; }
+
+    /// <summary>Gets whether anything was changed, or would be after a dry run.</summary>
+    public bool Changed =>
+        (Changes ?? []).Select(change => change.Action)
+            .Concat((Calendars ?? []).Select(change => change.Action))
+            .Concat((Policies ?? []).Select(change => change.Action))
+            .Concat((Objects ?? []).Select(change => change.Action))
+            .Any(action => action != "unchanged");
+}
+
+/// <param name="Kind">As in its document, such as <c>Vault</c>.</param>
+/// <param name="Name">Empty for <c>Settings</c> and <c>SignIn</c>.</param>
+/// <param name="Action">create, update, delete or unchanged.</param>
+public sealed record ObjectChange(string Kind, string Name, string Action, IReadOnlyList<FieldChange> Fields);
 
 /// <summary>One policy's change.</summary>
-/// <param name="Action">create, update or unchanged.</param>
+/// <param name="Action">create, update, delete or unchanged.</param>
 public sealed record PolicyChange(string Policy, string Action);
 
 /// <summary>One calendar's change.</summary>
-/// <param name="Action">create, update or unchanged.</param>
+/// <param name="Action">create, update, delete or unchanged.</param>
 public sealed record CalendarChange(string Calendar, string Action);
 
 /// <summary>One role's changes.</summary>

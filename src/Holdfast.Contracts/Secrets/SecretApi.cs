@@ -4,7 +4,7 @@ using static Holdfast.Contracts.Effects.Effect;
 
 namespace Holdfast.Contracts.Secrets;
 
-/// <summary>The operations on the sealed secrets that environment variables refer to. None returns a value.</summary>
+/// <summary>The operations on the sealed secrets that configurations refer to. REST returns no value.</summary>
 public static class SecretApi
 {
     private static readonly ApiGroup Group = new(ApiArea.Cluster, ApiServers.All);
@@ -15,6 +15,12 @@ public static class SecretApi
         new(Group, "PUT /secrets/{name}", Configures, [], "Encrypts and saves a secret, or replaces its value.")
         {
             HidesBody = true,
+        };
+
+    public static Contract<ManagementSecret> Open =>
+        new(Group, "/secrets/{name}", "Decrypts a secret, for a configuration file that refers to it.", Reveals)
+        {
+            Servers = ApiServers.NodeSocket,
         };
 
     public static Contract<Done> Delete =>

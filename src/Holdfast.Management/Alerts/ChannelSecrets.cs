@@ -35,7 +35,7 @@ internal sealed partial class ChannelSecrets(AgentLink agent, FormatGuard format
     /// <exception cref="HoldfastException">Code <c>channel.secret-needed</c>.</exception>
     public static void RequireReusable(AlertChannel? present, AlertChannel next)
     {
-        if (next.SecretId is null || (present?.SecretId == next.SecretId && UseOf(present) == UseOf(next)))
+        if (next.SecretId is null || (present?.SecretId == next.SecretId && HasSameUse(present, next)))
             return;
         throw new HoldfastException(
             ErrorKind.Invalid,
@@ -45,6 +45,12 @@ internal sealed partial class ChannelSecrets(AgentLink agent, FormatGuard format
                 : $"secretId: channel {next.Name} has no such secret.",
             "Nothing was changed. Enter the password or secret again."
         );
+    }
+
+    /// <summary>Whether two channels would send their secret to the same server, for the same account.</summary>
+    public static bool HasSameUse(AlertChannel present, AlertChannel next)
+    {
+        return UseOf(present) == UseOf(next);
 
         static (bool, string?, int?, string?, string?) UseOf(AlertChannel channel) =>
             (

@@ -24,7 +24,7 @@ internal sealed class ApprovalGate(ApprovalDesk desk, RequestJudge judge, Func<S
     private async Task PassAsync(HttpContext http, Person by, Operation operation)
     {
         var now = settings();
-        if (IsRoot(by) || !operation.Acts.Any(act => act.NeedsApproval(now)))
+        if (IsExempt(by) || !operation.Acts.Any(act => act.NeedsApproval(now)))
         {
             await operation.Handle(http, by);
             return;
@@ -45,7 +45,8 @@ internal sealed class ApprovalGate(ApprovalDesk desk, RequestJudge judge, Func<S
     }
 
     // The service runs as the agent's account: root, except under 'holdfast dev'.
-    private static bool IsRoot(Person by) => by.IsOnNode && (by.Name == "user root" || by.Name == $"user {Environment.UserName}");
+    public static bool IsExempt(Person by) =>
+        by.IsOnNode && (by.Name == "user root" || by.Name == $"user {Environment.UserName}");
 
     private static string? ReasonOf(HttpContext http)
     {

@@ -171,6 +171,8 @@ internal sealed class ServiceParts : IAsyncDisposable
             .. new AlertOperations(_alerts, alertDesk, _repository, format).All(),
             .. new ReportOperations(reportBuilder, reportStore, mailer, format, time).All(),
             .. new SettingsOperations(settings, _repository, new DatabaseTest(time), format).All(),
+            .. new Declarations.ConfigurationOperations(
+                () => Operations!, agent, vaults, people, schema, new(policies, expiry, documents, schema)).All(),
             .. new ApprovalOperations(_approvals, () => settings.Current.SecondPerson, time).All(),
         ]);
         Operations = [.. operations.Select(gate.Guard).Select(operation => operation.Masked())];

@@ -135,15 +135,18 @@ internal sealed class PeopleDesk(PeopleStore store, SessionStore sessions, SignI
     }
 
     // Root on a node could always make one, but nobody should have to find a node for it.
-    private void RequireAdmins(PeopleRecord before, PeopleRecord after)
+    private void RequireAdmins(PeopleRecord before, PeopleRecord after) =>
+        RequireAdmins(before.People.Count(IsAdmin), after.People.Count(IsAdmin), settings().SecondPerson.IsOn);
+
+    /// <summary>Refuses a change that leaves too few enabled administrators.</summary>
+    public static void RequireAdmins(int had, int has, bool hasApprovals)
     {
-        var (had, has) = (before.People.Count(IsAdmin), after.People.Count(IsAdmin));
         if (had > 0 && has == 0) throw new HoldfastException(ErrorKind.Conflict, "person.last-admin", "This would remove the last administrator.", "Make another user an administrator first.");
-        if (had > 1 && has == 1 && settings().SecondPerson.IsOn)
+        if (had > 1 && has == 1 && hasApprovals)
             throw new HoldfastException(ErrorKind.Conflict, "person.last-approver", "Approvals need two administrators, and only one would remain.", "Make another user an administrator first, or turn approvals off.");
     }
 
-    private static bool IsAdmin(PersonRecord person) => person is { Level: AccessLevel.Admin, Disabled: false };
+    public static bool IsAdmin(PersonRecord person) => person is { Level: AccessLevel.Admin, Disabled: false };
 
     private static HoldfastException Invalid(string field, string message) => new(ErrorKind.Invalid, "person.invalid", $"{field}: {message}", "Nothing was changed.");
 }

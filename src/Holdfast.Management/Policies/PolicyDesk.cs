@@ -98,8 +98,12 @@ internal sealed class PolicyDesk(AgentLink agent, Documents documents, ClusterFo
     /// <summary>What applying a declaration would change.</summary>
     /// <param name="caller">Who asks, as the node is told; null for the service itself.</param>
     /// <exception cref="HoldfastException">What <see cref="ApplyAsync(string, Person, CancellationToken)"/> would say of it.</exception>
-    public async Task<ApplyResponse> WouldApplyAsync(string yaml, string? caller, CancellationToken cancellationToken) =>
-        await BatchAsync(yaml, cancellationToken) is { } batch ? Told(batch, batch.Changes(All), await TryAsync(batch, caller, cancellationToken)) : await ApplyAsync(yaml, dryRun: true, caller, cancellationToken);
+    /// <param name="future">The vaults as they will be by then; null for the registered ones.</param>
+    public async Task<ApplyResponse> WouldApplyAsync(
+        string yaml, string? caller, CancellationToken cancellationToken, List<PolicyVault>? future = null) =>
+        await BatchAsync(yaml, cancellationToken, future) is { } batch
+            ? Told(batch, batch.Changes(All), await TryAsync(batch, caller, cancellationToken))
+            : await ApplyAsync(yaml, dryRun: true, caller, cancellationToken);
 
     /// <summary>The policies of a declaration.</summary>
     /// <exception cref="HoldfastException">Code <c>declaration.invalid</c>.</exception>
@@ -211,18 +215,20 @@ internal sealed class PolicyDesk(AgentLink agent, Documents documents, ClusterFo
         };
 
     /// <summary>A declaration as one batch, checked; null when there is no policy in it.</summary>
-    public async Task<PolicyBatch?> BatchAsync(string yaml, CancellationToken cancellationToken)
+    public async Task<PolicyBatch?> BatchAsync(
+        string yaml, CancellationToken cancellationToken, List<PolicyVault>? future = null)
     {
         var documents = PolicyDocuments.Of(yaml);
         if (documents.Policies.Length == 0) return null;
-        var batch = await PlanAsync(Read(documents), documents.Others, cancellationToken);
+        var batch = await PlanAsync(Read(documents), documents.Others, cancellationToken, future);
         batch.ThrowIfInvalid(named: true);
         batch.RequireUnchanged(All);
         return batch;
     }
 
     private async Task<PolicyBatch> PlanAsync(
-        ImmutableArray<Policy> declared, string others, CancellationToken cancellationToken)
+        ImmutableArray<Policy> declared, string others, CancellationToken cancellationToken,
+        IReadOnlyCollection<PolicyVault>? future = null)
     {
         var roles = await RolesAsync(cancellationToken); // First: from then on the cluster was seen.
         var edition = Edition;
@@ -234,7 +240,7 @@ internal sealed class PolicyDesk(AgentLink agent, Documents documents, ClusterFo
         var view = await FleetOfAsync(declared, cancellationToken);
         var canFollow = await format.HasAsync(PolicyJobKeys.SinceFormat, cancellationToken);
         var canHeal = format.Known >= CheckJob.HealingFormat;
-        var batch = new PolicyPlanner(edition.Policies, edition.Vaults, inventory, schema, canHeal, canFollow)
+        var batch = new PolicyPlanner(edition.Policies, future ?? edition.Vaults, inventory, schema, canHeal, canFollow)
             .Plan(declared, edition.Histories, roles);
         var previews = batch.Previews.Zip(batch.Policies,
             (one, policy) => FleetPolicyReport.Annotate(one, policy, view));

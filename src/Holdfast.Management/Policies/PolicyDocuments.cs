@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Holdfast.Configuration;
+using YamlDotNet.RepresentationModel;
 
 namespace Holdfast.Management.Policies;
 
@@ -14,14 +15,20 @@ public sealed partial record PolicyDocuments(string Policies, string Others)
     public static bool HasPolicy(string yaml) => yaml.Contains("Policy", StringComparison.Ordinal) && Of(yaml).Policies.Length > 0;
 
     /// <summary>Takes a declaration apart.</summary>
-    public static PolicyDocuments Of(string yaml)
+    public static PolicyDocuments Of(string yaml) => Of(yaml, PolicyText.IsPolicy);
+
+    /// <summary>Counts the lines as the YAML parser does.</summary>
+    internal static int CountLines(string yaml) => AfterLineBreak().Split(yaml).Count(line => line.Length > 0);
+
+    /// <summary>Takes it apart with other documents in the place of the policies.</summary>
+    internal static PolicyDocuments Of(string yaml, Func<YamlNode, bool> isChosen)
     {
         var lines = AfterLineBreak().Split(yaml);
         var isPolicy = new bool[lines.Length];
         var others = 0;
         foreach (var root in new YamlReading("declaration").Load(yaml).Select(document => document.RootNode))
         {
-            if (!PolicyText.IsPolicy(root))
+            if (!isChosen(root))
             {
                 others += YamlReading.IsEmpty(root) ? 0 : 1;
                 continue;

@@ -13,7 +13,7 @@ namespace Holdfast.Management.Reports;
 internal sealed partial class ReportStore(Documents documents, TimeProvider time) : IReportStore
 {
     public const int SinceFormat = 3;
-    private const int MaxSchedules = 20;
+    public const int MaxSchedules = 20;
     private const string Name = "report-schedules";
 
     public IReadOnlyList<ScheduledReport> All => documents.Find(Name, ReportStoreJson.Default.Document)?.Reports ?? [];

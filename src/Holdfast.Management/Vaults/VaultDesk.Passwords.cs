@@ -29,6 +29,38 @@ internal sealed partial class VaultDesk
     public Task<VaultAccessInfo> GetAccessAsync(string name, Person by, CancellationToken cancellationToken) =>
         _passwords.RevealAsync(Require(name), "open the vault", by, cancellationToken);
 
+    /// <summary>Returns the sealed password; null if it is in a file, or lost.</summary>
+    public async Task<string?> FindPasswordAsync(VaultRecord vault, Person by, CancellationToken cancellationToken) =>
+        SealedPassword.IsReference(vault.PasswordFile)
+            ? (await FindAccessAsync(vault with { Location = "" }, by, cancellationToken))?.Password
+            : null;
+
+    /// <summary>Returns the stored credentials of its server; null if there are none, or they are lost.</summary>
+    public async Task<VaultLogin?> FindLoginAsync(VaultRecord vault, Person by, CancellationToken cancellationToken) =>
+        (await FindAccessAsync(vault with { PasswordFile = "" }, by, cancellationToken))?.Login;
+
+    /// <summary>Returns why there is no reachable vault at a location, which need not be registered; else null.</summary>
+    public async Task<HoldfastException?> ProbeAsync(VaultRecord vault, CancellationToken cancellationToken)
+    {
+        using var limit = new CancellationTokenSource(SheetCheckLimit, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
+        try
+        {
+            var request = new LookRequest(LookKind.Probe, vault.Location);
+            await agent.DownloadAsync(NodeVaultApi.Look.At(NodeFor(vault)), request, either.Token);
+            return null;
+        }
+        catch (HoldfastException error)
+        {
+            return error;
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            var message = $"Vault {vault.Name} did not answer within {Durations.Format(SheetCheckLimit)}.";
+            return new(ErrorKind.Unavailable, "vault.unreachable", message, "Check its server, and retry.");
+        }
+    }
+
     /// <exception cref="HoldfastException">Codes <c>vault.not-sealed</c>, <c>vault.wrong-password</c>.</exception>
     public async Task<RecoverySheet> ShowSheetAsync(string name, Person by, CancellationToken cancellationToken)
     {
@@ -89,6 +121,18 @@ internal sealed partial class VaultDesk
     }
 
     private static string RevisionOf(VaultRecord vault) => Revisions.Of(vault.AsSet, RestJson.Default.VaultPut);
+
+    private async Task<VaultAccessInfo?> FindAccessAsync(VaultRecord vault, Person by, CancellationToken stop)
+    {
+        try
+        {
+            return await _passwords.RevealAsync(vault, "compare or export its settings", by, stop);
+        }
+        catch (HoldfastException lost) when (lost.Code is "vault.sealed-password-missing" or "vault-login.sealed")
+        {
+            return null; // Entering it again is the remedy, so that must not fail.
+        }
+    }
 
     private VaultRecord RequireSealed(string name) =>
         Require(name) is var vault && SealedPassword.IsReference(vault.PasswordFile)

@@ -79,23 +79,23 @@ internal sealed partial class VaultDesk(AgentLink agent, Documents documents, Cl
     /// <summary>Whether <see cref="Outdate"/> was called since a vault was listed.</summary>
     public bool IsOutdated(string name) => _outdated.ContainsKey(name);
 
-    /// <summary>Makes or changes a vault's name; the vault itself is not touched unless it is created.</summary>
-    /// <returns>A warning about the vault that was created, if any.</returns>
-    /// <exception cref="HoldfastException">Codes <c>vault.invalid</c>, <c>vault.changed</c>, <c>vault.sheet-unsaved</c>, or what the vault says.</exception>
-    public async Task<string?> PutAsync(string name, VaultPut put, Person by, CancellationToken cancellationToken)
+    /// <summary>Refuses what <see cref="PutAsync"/> would before it asks the vault, and changes nothing.</summary>
+    /// <returns>The completed request, and the vaults that it was checked against.</returns>
+    public (VaultPut Put, string Location, VaultLogin? Login, ImmutableArray<VaultRecord> Vaults) Validate(
+        string name, VaultPut put)
     {
+        var before = All;
         EntityName.Require(name, "vault");
         if (VaultPlace.ProblemOf(put.Location) is { } fault) throw Invalid("location", fault);
         // Else what is meant as a password there would be taken for a part of the address, and shown.
         if (put.Location.StartsWith("rest:", StringComparison.Ordinal) && !(Uri.TryCreate(put.Location["rest:".Length..], UriKind.Absolute, out var address) && address is { Scheme: "http" or "https", Host.Length: > 0 })) throw Invalid("location", "must have a valid URL after rest:.");
-        var present = All.FirstOrDefault(vault => vault.Name == name);
+        var present = before.FirstOrDefault(vault => vault.Name == name);
         if (PasswordRules.Validate(put, present) is var (field, problem)) throw Invalid(field, problem);
         put = put with { PasswordFile = put.PasswordFile ?? present?.PasswordFile };
         put = put with { Node = NodeName.Normalize(put.Node) };
         if (put.Node is { } node && follower.Status?.Nodes.All(known => known.Name != node) == true) throw Invalid("node", $"'{node}' does not exist.");
         // A login that is written into the address is a login all the same: the address is shown to everybody.
         var (location, written) = VaultPlace.Split(put.Location);
-        var before = All;
         RequireUnchanged(name, put with { Location = location }, before);
         // One that was kept in the address before goes on where it does.
         var login = put.Login ?? written ?? before.Where(vault => vault.Name == name).Select(vault => VaultPlace.Split(vault.Location)).FirstOrDefault(old => old.Place == location).Login;
@@ -104,9 +104,29 @@ internal sealed partial class VaultDesk(AgentLink agent, Documents documents, Cl
         RequirePasswordKept(present, put with { Location = location });
         // A failed attempt to create it must not change the credentials of the vault that is there.
         if (put.Create && before.FirstOrDefault(vault => vault.Location == location) is { } twin) throw Invalid("location", $"is already registered as vault {twin.Name}.");
+        return (put, location, login, before);
+    }
+
+    /// <summary>Makes or changes a vault's name; the vault itself is not touched unless it is created.</summary>
+    /// <returns>A warning about the vault that was created, if any.</returns>
+    /// <exception cref="HoldfastException">Codes <c>vault.invalid</c>, <c>vault.changed</c>, <c>vault.sheet-unsaved</c>, or what the vault says.</exception>
+    public async Task<string?> PutAsync(string name, VaultPut put, Person by, CancellationToken cancellationToken)
+    {
+        (put, var location, var login, var before) = Validate(name, put);
+        var present = before.FirstOrDefault(vault => vault.Name == name);
+
+        // Credentials that are entered again change neither the jobs nor the recovery sheet.
+        if (login is not null && present is { HasLogin: true } && present.Location == location
+            && login == await FindLoginAsync(present, by, cancellationToken))
+            login = null;
+        var isSamePassword = put.VaultPassword is not null && present is not null
+            && put.VaultPassword == await FindPasswordAsync(present, by, cancellationToken);
         if (login is not null) await KeepLoginAsync(location, string.IsNullOrEmpty(login.User) ? null : login, by, cancellationToken); // First: a vault that is known is used.
         var has = login is null ? before.Any(vault => vault.Location == location && vault.HasLogin) : !string.IsNullOrEmpty(login.User);
-        var (file, warning) = await PreparePasswordAsync(new VaultRecord(name, location, put.PasswordFile ?? "", put.Node), put, by, cancellationToken);
+        var next = new VaultRecord(name, location, put.PasswordFile ?? "", put.Node);
+        if (isSamePassword) await LookAsync(next, null, new LookRequest(LookKind.Keys), cancellationToken);
+        var (file, warning) = isSamePassword ? (next.PasswordFile, null)
+            : await PreparePasswordAsync(next, put, by, cancellationToken);
         _trouble.TryRemove(name, out _); // It may be mended by this.
         await ChangeAsync(
             vaults =>

@@ -18,6 +18,9 @@ internal sealed record CheckResult(string File, bool Valid, IReadOnlyList<string
 
     public IReadOnlyList<string> Calendars { get; init; } = [];
 
+    /// <summary>Gets the documents of other kinds, such as <c>vault office</c>.</summary>
+    public IReadOnlyList<string> Objects { get; init; } = [];
+
     /// <summary>Gets what is valid, but probably not meant.</summary>
     public IReadOnlyList<DeclarationProblem> Warnings { get; init; } = [];
 }

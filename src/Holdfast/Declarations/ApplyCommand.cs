@@ -2,7 +2,6 @@ using System.CommandLine;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.Roles;
 using Holdfast.Cluster.Roles;
-using Holdfast.Configuration;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Client;
 using Holdfast.Contracts.Nodes;
@@ -14,19 +13,23 @@ namespace Holdfast.Cli.Declarations;
 /// <summary><c>holdfast apply -f FILE</c></summary>
 internal static class ApplyCommand
 {
-    public static Option<string> File() => new("--file", "-f") { Description = "The YAML configuration file; '-' reads standard input.", HelpName = "FILE", Required = true };
-
     public static Verb Create()
     {
-        var file = File();
-        var wait = Arguments.Wait();
-        var timeout = Arguments.Timeout();
-        return new Verb("apply", "Apply a configuration file atomically. The file can define roles, jobs, syncs, calendars and policies.", "holdfast apply -f roles.yaml", "holdfast apply -f roles.yaml --wait") { file, wait, timeout }
+        var options = new ApplyOptions(needsFile: true);
+        var (wait, timeout, yes) = (Arguments.Wait(), Arguments.Timeout(), Confirmation.Option());
+        yes.Description = "With --prune, do not ask for confirmation.";
+        return new Verb(
+            "apply",
+            "Apply configuration files, after validating all of them. They can define roles, jobs, syncs, calendars, "
+                + "policies, vaults, channels, alert rules, reports, users, sign-in and settings.",
+            "holdfast apply -f roles.yaml", "holdfast apply -f roles.yaml --wait", "holdfast apply -f config/ --prune")
+            { options.Files, options.Prune, options.CreateVault, wait, timeout, yes }
             .Destructive()
             .Does(async (run, cancellationToken) =>
             {
-                var declaration = await DeclarationFile.ReadAsync(run, run.Get(file), cancellationToken);
-                var applied = await ApplyAsync(run.Agent, declaration, run.IsDryRun, cancellationToken);
+                var send = await options.ReadAsync(run, cancellationToken);
+                var removals = run.Get(options.Prune) && !run.IsDryRun ? await ConfirmAsync(run, send, yes) : null;
+                var applied = await send(run.IsDryRun, removals);
                 if (run.IsDryRun)
                 {
                     run.Report.Result(applied, plan => ChangesText.WritePlanned(plan, run.Report));
@@ -46,20 +49,22 @@ internal static class ApplyCommand
     public static Task<ApplyResponse> ApplyAsync(NodeApiClient agent, string yaml, bool dryRun, CancellationToken cancellationToken) =>
         agent.CallAsync((PolicyDocuments.HasPolicy(yaml) ? PolicyApi.Apply : ClusterApi.Apply).With("dryRun", dryRun), yaml, cancellationToken);
 
-    /// <summary>Applies a file, and names it in errors and warnings.</summary>
-    public static async Task<ApplyResponse> ApplyAsync(
-        NodeApiClient agent, DeclarationFile file, bool dryRun, CancellationToken cancellationToken)
+    /// <summary>Shows what a prune would do. Unlike other commands, it never runs unconfirmed in a script.</summary>
+    private static async Task<IReadOnlyList<string>?> ConfirmAsync(
+        Invocation run, ApplyOptions.Send send, Option<bool> yes)
     {
-        try
-        {
-            var done = await ApplyAsync(agent, file.Text, dryRun, cancellationToken);
-            var warnings = done.Warnings?.Select(warning => DeclarationErrors.InFile(warning, file.Name));
-            return done with { Warnings = warnings?.ToList() };
-        }
-        catch (HoldfastException error) when (error.Code is "declaration.invalid" or "policy.invalid")
-        {
-            throw DeclarationErrors.InFile(error, file.Name);
-        }
+        var plan = await send(isDryRun: true);
+        if (plan.Removals is not [_, ..] removals) return null;
+
+        // With --yes, the result repeats the warnings.
+        ChangesText.WritePlanned(run.Get(yes) ? plan with { Warnings = null } : plan, run.Report);
+        if (!Confirmation.IsPossible(run, yes))
+            throw new UsageException(
+                "prune-unconfirmed",
+                $"Pruning would delete {string.Join(", ", removals)}. Nothing was changed.",
+                "Add --yes to confirm.");
+        Confirmation.Ask(run, yes, $"Apply these changes, and delete {string.Join(", ", removals)}?");
+        return removals;
     }
 
     private static bool IsAsWanted(RoleSummary role) => role.State == (role.Desired == DesiredState.Online ? "online" : "offline");

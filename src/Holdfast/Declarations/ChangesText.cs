@@ -1,5 +1,6 @@
 using Holdfast.Cli.Output;
 using Holdfast.Contracts.Nodes;
+using Holdfast.Management.Declarations;
 
 namespace Holdfast.Cli.Declarations;
 
@@ -11,19 +12,29 @@ internal static class ChangesText
     public static void WritePlanned(ApplyResponse plan, Report report)
     {
         foreach (var warning in plan.Warnings ?? []) report.Warn(warning);
-        var changes = plan.Changes.Where(change => change.Action != Unchanged).ToArray();
-        var (calendars, policies) = (Changed(plan), ChangedPolicies(plan));
-        if (changes.Length + calendars.Length + policies.Length == 0) report.Line("No changes.");
-        foreach (var policy in policies) report.Line(policy.Action == "create" ? report.Palette.Added($"+ policy {policy.Policy}") : report.Palette.Changed($"~ policy {policy.Policy}"));
-        foreach (var calendar in calendars) report.Line(calendar.Action == "create" ? report.Palette.Added($"+ calendar {calendar.Calendar}") : report.Palette.Changed($"~ calendar {calendar.Calendar}"));
-        foreach (var change in changes) Write(change, report);
+        if (!plan.Changed) report.Line("No changes.");
+        foreach (var change in ChangedObjects(plan))
+            Write(change.Action, ObjectDocuments.LabelOf(change.Kind, change.Name), "", change.Fields, report);
+        foreach (var policy in ChangedPolicies(plan)) Write(policy.Action, $"policy {policy.Policy}", "", [], report);
+        foreach (var calendar in Changed(plan)) Write(calendar.Action, $"calendar {calendar.Calendar}", "", [], report);
+        foreach (var change in plan.Changes.Where(change => change.Action != Unchanged))
+        {
+            var what = $"{(change.IsSync ? "sync" : change.IsJob ? "job" : "role")} {change.Role}";
+            Write(change.Action, what, Restarts(change), change.Fields, report);
+        }
     }
 
     public static void WriteDone(ApplyResponse applied, Report report)
     {
         foreach (var warning in applied.Warnings ?? []) report.Warn(warning);
         var (calendars, policies) = (Changed(applied), ChangedPolicies(applied));
-        if (calendars.Length + policies.Length == 0 && applied.Changes.All(change => change.Action == Unchanged)) report.Line("No changes.");
+        if (!applied.Changed) report.Line("No changes.");
+        foreach (var change in ChangedObjects(applied))
+        {
+            var label = ObjectDocuments.LabelOf(change.Kind, change.Name);
+            report.Line($"{char.ToUpperInvariant(label[0])}{label[1..]}: {Past(change.Action)}.");
+        }
+
         foreach (var policy in policies) report.Line($"Policy {policy.Policy}: {Past(policy.Action)}.");
         foreach (var calendar in calendars) report.Line($"Calendar {calendar.Calendar}: {Past(calendar.Action)}.");
         foreach (var change in applied.Changes.Where(change => change.Action != Unchanged)) report.Line($"{(change.IsSync ? "Sync" : change.IsJob ? "Job" : "Role")} {change.Role}: {Past(change.Action)}{Restarts(change)}.");
@@ -33,16 +44,19 @@ internal static class ChangesText
 
     private static PolicyChange[] ChangedPolicies(ApplyResponse response) => [.. (response.Policies ?? []).Where(policy => policy.Action != Unchanged)];
 
-    private static void Write(RoleChange change, Report report)
+    private static IEnumerable<ObjectChange> ChangedObjects(ApplyResponse response) =>
+        (response.Objects ?? []).Where(change => change.Action != Unchanged);
+
+    private static void Write(string action, string what, string note, IReadOnlyList<FieldChange> fields, Report report)
     {
-        var (palette, what) = (report.Palette, $"{(change.IsSync ? "sync" : change.IsJob ? "job" : "role")} {change.Role}");
-        report.Line(change.Action switch
+        var palette = report.Palette;
+        report.Line(action switch
         {
             "create" => palette.Added($"+ {what}"),
             "delete" => palette.Removed($"- {what}"),
-            _ => palette.Changed($"~ {what}") + Restarts(change),
+            _ => palette.Changed($"~ {what}") + note,
         });
-        foreach (var field in change.Fields)
+        foreach (var field in fields)
         {
             report.Line((field.Before, field.After) switch
             {

@@ -4,6 +4,7 @@ using Holdfast.Cluster;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Configuration;
 using Holdfast.Contracts.Policies;
+using Holdfast.Management.Declarations;
 using Holdfast.Management.Policies;
 using Holdfast.Store;
 using Holdfast.Workers.Jobs;
@@ -17,8 +18,24 @@ internal static class DeclarationCheck
     // A new role takes two operations: its record and its placement.
     private const int MostNewRoles = StoreTransaction.MaxOperations / 2;
 
-    /// <summary>Reads a file and runs every check of <c>apply</c> that needs no cluster.</summary>
-    public static CheckResult Check(DeclarationFile file)
+    /// <summary>Runs every check of <c>apply</c> that needs no cluster. Secrets are not read.</summary>
+    public static CheckResult Check(ConfigurationFiles files)
+    {
+        var objects = new ObjectDocuments(files.Text);
+        var others = objects is { IsEmpty: false, Others: "" } ? new CheckResult("", true, [], [], [])
+            : Check(new DeclarationFile(files.Name, objects.Others));
+        DeclarationProblem[] problems = [.. objects.Problems.Concat(others.Problems).Select(files.Locate)];
+        return others with
+        {
+            File = files.Name,
+            Valid = problems.Length == 0,
+            Problems = problems,
+            Warnings = [.. others.Warnings.Select(files.Locate)],
+            Objects = [.. objects.Labels],
+        };
+    }
+
+    private static CheckResult Check(DeclarationFile file)
     {
         var documents = PolicyDocuments.Of(file.Text);
         var (policies, mistakes, doubts) = PolicyText.Check(documents.Policies, file.Name, new DeclarationSchema(JobWorkers.Validate));

@@ -62,27 +62,34 @@ internal static class PolicyCommands
 
     private static Verb Preview()
     {
-        var file = ApplyCommand.File();
-        return new Verb("preview", "Preview the policies in a file: protected items, warnings and the jobs that would be created, changed or removed. Changes nothing.", "holdfast policy preview -f policies.yaml") { file }
+        var file = ConfigurationInput.Option();
+        var strict = new Option<bool>("--strict") { Description = "Exit with 4 if a policy has an error or a note." };
+        return new Verb("preview", "Preview the policies in a file: protected items, warnings and the jobs that would be created, changed or removed. Changes nothing.", "holdfast policy preview -f policies.yaml")
+            { file, strict }
             .Does(async (run, cancellationToken) =>
             {
-                var declaration = await DeclarationFile.ReadAsync(run, run.Get(file), cancellationToken);
+                var files = await ConfigurationInput.ReadAsync(run, run.Get(file), cancellationToken);
+                var declaration = new DeclarationFile(files.Name, files.Text);
                 var (policies, problems) = PolicyText.Read(PolicyDocuments.Of(declaration.Text).Policies, declaration.Name);
-                if (!problems.IsEmpty) throw Holdfast.Configuration.DeclarationErrors.Of(problems);
+                if (!problems.IsEmpty) throw Holdfast.Configuration.DeclarationErrors.Of(problems.Select(files.Locate));
                 if (policies.IsEmpty)
                 {
                     // A syntax error hides the policies of a file.
                     var hint = DeclarationCheck.Read(declaration).Problems is [var first, ..]
-                        ? first.ToString()
+                        ? files.Locate(first).ToString()
                         : "A policy is a document with 'kind: Policy'.";
                     throw new HoldfastException(ErrorKind.Invalid, "declaration.no-policy", $"{declaration.Name} contains no valid policy.", hint);
                 }
 
+                var isClean = true;
                 foreach (var policy in policies)
                 {
                     var preview = await run.Agent.CallAsync(PolicyApi.Preview.At(policy.Name), policy, cancellationToken);
                     run.Report.Result(preview, PolicyJson.Default.PolicyPreview, seen => PolicyTables.WritePreview(policy.Name, seen, run.Report));
+                    isClean &= preview.Problems.IsEmpty && preview.Warnings.IsEmpty;
                 }
+
+                return (int)(run.Get(strict) && !isClean ? ExitCode.Conflict : ExitCode.Ok);
             });
     }
 

@@ -1,0 +1,42 @@
+using System.Text.Json.Nodes;
+using Holdfast.Contracts.Nodes;
+using Holdfast.Management.Declarations.Kinds;
+
+namespace Holdfast.Management.Declarations;
+
+/// <summary>A declared object beside the stored one. Both may hold the values of secrets.</summary>
+/// <param name="Before">Null if it does not exist.</param>
+internal sealed record ObjectUpdate(DeclaredObject Declared, JsonObject? Before, JsonObject After)
+{
+    private const string Hidden = "(secret)";
+
+    public ObjectKind Kind => Declared.Kind;
+
+    public string Name => Declared.Name;
+
+    /// <summary>Says what changes, without the values of secrets.</summary>
+    public ObjectChange Describe()
+    {
+        var (before, after) = (Kind.Shape.Flatten(Before).ToDictionary(), Kind.Shape.Flatten(After).ToDictionary());
+        List<FieldChange> fields =
+        [
+            .. from key in after.Keys.Union(before.Keys)
+            let old = before.GetValueOrDefault(key)
+            let next = after.GetValueOrDefault(key)
+            where old != next
+            select new FieldChange($"{Declared.Path}.{key}", Show(key, old, Hidden), Show(key, next, "(new secret)")),
+        ];
+        var action =
+            Before is null ? "create"
+            : fields.Count > 0 ? "update"
+            : "unchanged";
+        return new(Kind.Name, Name, action, fields);
+    }
+
+    public override string ToString() => Kind.LabelOf(Name);
+
+    private string? Show(string key, string? text, string instead) =>
+        text is not null && Kind.Shape.Secrets.Any(secret => secret.Key == key && secret.Shape.Hides(text))
+            ? instead
+            : text;
+}
