@@ -31,6 +31,8 @@ declare -A package_of=(
   [iscsi-test-cu]=libiscsi-bin [fio]=fio [fusermount3]=fuse3 [sfdisk]=fdisk [mkfs.fat]=dosfstools [mcopy]=mtools [pgbackrest]=pgbackrest
   [setfacl]=acl [setcap]=libcap2-bin [objcopy]=binutils [/usr/lib/grub/i386-pc/boot.img]=grub-pc-bin [busybox]=busybox-static
   [guestfish]=guestfish [mkntfs]=ntfs-3g [hivexsh]=libhivex-bin
+  [/usr/lib/python3/dist-packages/jsonschema/__init__.py]=python3-jsonschema
+  [/usr/lib/python3/dist-packages/yaml/__init__.py]=python3-yaml
   [podman]=podman [runc]=runc [drbdsetup]=drbd-utils [socat]=socat
   [promtool]=prometheus [/usr/lib/x86_64-linux-gnu/Scrt1.o]=libc6-dev
   [systemd-nspawn]=systemd-container [xz]=xz-utils [stress-ng]=stress-ng [dbench]=dbench [bindfs]=bindfs [sqlite3]=sqlite3
@@ -70,6 +72,7 @@ deploy_needs=(ssh sshd sudo)
 # What the tests of the management service run: a mail server and Prometheus.
 mail_needs=(/usr/lib/python3/dist-packages/aiosmtpd/smtp.py)
 management_needs=("${mail_needs[@]}" prometheus promtool apprise)
+management_needs+=(/usr/lib/python3/dist-packages/{jsonschema,yaml}/__init__.py)
 # What the tests run that need a kernel of their own: a virtual machine, and LVM and a file server in it.
 machine_needs=(/usr/lib/x86_64-linux-gnu/samba/vfs/acl_xattr.so qemu-system-x86_64 cpio depmod lvcreate iscsid tgtd /usr/lib/grub/i386-pc/boot.img busybox)
 # What hosts with wall clocks of their own run under.

@@ -25,7 +25,8 @@ public sealed partial class ConfigurationFiles
             if (_starts.Count > 0)
             {
                 // A directive such as %YAML can only follow the end of a document.
-                text.Append(text is [] or [.., '\n'] ? "" : "\n").Append(Directive().IsMatch(content) ? "...\n" : "---\n");
+                text.Append(text is [] or [.., '\n'] ? "" : "\n")
+                    .Append(Directive().IsMatch(content) ? "...\n" : "---\n");
                 lines++;
             }
 
@@ -60,13 +61,11 @@ public sealed partial class ConfigurationFiles
     /// <summary>Names the files in the positions that begin the lines of a node's message.</summary>
     public string Locate(string message) =>
         Position()
-            .Replace(
-                message,
-                match =>
-                    match.Groups["line"] is { Success: true } number
-                    && Locate(int.Parse(number.Value, CultureInfo.InvariantCulture)) is var (file, line)
-                        ? $"{file}:{line}"
-                        : Name
+            .Replace(message, match =>
+                match.Groups["line"] is { Success: true } number
+                && Locate(int.Parse(number.Value, CultureInfo.InvariantCulture)) is var (file, line)
+                    ? $"{file}:{line}"
+                    : Name
             );
 
     /// <summary>Runs an apply of the joined text, and names the files in its errors and warnings.</summary>

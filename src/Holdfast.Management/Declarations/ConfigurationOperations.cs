@@ -1,3 +1,4 @@
+using Holdfast.Cluster.Nodes;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Approvals;
 using Holdfast.Contracts.Nodes;
@@ -48,7 +49,21 @@ internal sealed class ConfigurationOperations(
     {
         var (context, isMasked) = (ContextOf(http, by), !IsSet(http, "unmasked"));
         var objects = await ObjectSet.ReadAsync(context);
-        return ConfigurationExporter.Write(objects, await ClusterDeclarations.ReadAsync(context, schema), isMasked);
+        var cluster = await ClusterDeclarations.ReadAsync(context, schema);
+        var export = ConfigurationExporter.Write(objects, cluster, isMasked);
+        foreach (var node in await context.Api.CallAsync(NodesApi.List))
+        {
+            var settings = (await context.Api.CallAsync(NodesApi.GetSettings.At(node.Name))).Settings;
+            if (settings with { Revision = null } != NodeSettings.None)
+                context.Warnings.Add(
+                    $"The settings of node {node.Name} are not exported. See 'holdfast node show {node.Name}'."
+                );
+        }
+
+        return export with
+        {
+            Warnings = [.. export.Warnings, .. context.Warnings],
+        };
     }
 
     private async Task ApplyAsync(HttpContext http, Person by)

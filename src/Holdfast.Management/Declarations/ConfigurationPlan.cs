@@ -28,11 +28,16 @@ internal sealed record ConfigurationPlan(
                 from name in removed[kind]
                 select new RoleChange(name, Delete, [], [], kind == Removal.Job, kind == Removal.Sync),
             ],
-            Calendars = Join(Cluster.Calendars, removed[Removal.Calendar].Select(name => new CalendarChange(name, Delete))),
+            Calendars = Join(
+                Cluster.Calendars,
+                removed[Removal.Calendar].Select(name => new CalendarChange(name, Delete))
+            ),
             Policies = Join(Cluster.Policies, removed[Removal.Policy].Select(name => new PolicyChange(name, Delete))),
             Objects =
             [
-                .. ObjectKind.All.SelectMany(kind => Updates.Where(one => one.Kind == kind)).Select(one => one.Describe()),
+                .. ObjectKind
+                    .All.SelectMany(kind => Updates.Where(one => one.Kind == kind))
+                    .Select(one => one.Describe()),
                 .. from kind in ObjectKind.All
                 from name in removed[kind.Name]
                 select new ObjectChange(kind.Name, name, Delete, []),

@@ -37,10 +37,9 @@ internal sealed class ConfigurationPlanner(
         RequireValid();
 
         // An empty or unreadable text goes to the node too, which refuses it. It must never prune everything.
-        var cluster =
-            declared is { IsEmpty: false, Others: "" }
-                ? new ApplyResponse([])
-                : await files.LocateAsync(() => PreviewAsync(declared.Others, updates, isDryRun, context));
+        var cluster = declared is { IsEmpty: false, Others: "" }
+            ? new ApplyResponse([])
+            : await files.LocateAsync(() => PreviewAsync(declared.Others, updates, isDryRun, context));
         var removals = request.Prune ? await PlanPruneAsync(declared, stored.With(updates), context) : null;
         return new(updates, declared.Others, cluster, removals);
 

@@ -24,14 +24,11 @@ internal sealed class ConfigurationRun(ConfigurationFiles files, ConfigurationCo
         await SaveAsync(plan, precedesPolicies: true);
         if (plan.Cluster.Changed && context.Api.Waiting.Count == 0)
         {
-            await StepAsync(
-                "apply roles, jobs and policies",
-                async () =>
-                {
-                    var done = await files.LocateAsync(() => context.Api.CallAsync(PolicyApi.Apply, plan.Others));
-                    plan = plan with { Cluster = done };
-                }
-            );
+            await StepAsync("apply roles, jobs and policies", async () =>
+            {
+                var done = await files.LocateAsync(() => context.Api.CallAsync(PolicyApi.Apply, plan.Others));
+                plan = plan with { Cluster = done };
+            });
         }
 
         await SaveAsync(plan, precedesPolicies: false);

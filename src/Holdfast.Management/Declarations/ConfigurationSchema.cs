@@ -16,7 +16,7 @@ public static class ConfigurationSchema
     private const string Role = "roles: { r: { _: 0, resources: { p: { type: process, probes: [{ _: 0 }] } } } }";
     private const string Calendar = "{ kind: Calendar, name: c, _: 0 }";
     private const string Sync = """
-        { kind: Sync, name: s, _: 0, endpoints: { e: { _: 0 } }, brake: { _: 0 }, placement: { _: 0 } }
+        { kind: Sync, name: s, _: 0, endpoints: { e: { _: 0 }, f: {} }, brake: { _: 0 }, placement: { _: 0 } }
         """;
     private const string Policy = """
         { kind: Policy, name: p, _: 0, items: [{ _: 0, server: { _: 0 } }], fleet: [{ _: 0 }], schedule: { _: 0 },
@@ -34,7 +34,7 @@ public static class ConfigurationSchema
         var roles = KeysOf(Read(Role))["properties"]!["roles"]!["properties"]!["r"]!.DeepClone();
         var probe = roles["properties"]!["resources"]!["properties"]!["p"]!["properties"]!["probes"]!["items"]!;
         roles["properties"]!["resources"] = MapOf(Resource(schema, probe));
-        var sync = KeysOf(Read(Sync));
+        var sync = KeysOf(Read(Sync).Select(one => one with { Path = one.Path.Replace("syncs.s.", "") }));
         sync["properties"]!["endpoints"] = MapOf(sync["properties"]!["endpoints"]!["properties"]!["e"]!.DeepClone());
         var policy = KeysOf(PolicyText.Read(Policy, "").Problems);
         policy["properties"]!["things"] = policy["properties"]!["items"]!.DeepClone();
@@ -48,7 +48,9 @@ public static class ConfigurationSchema
             ("Calendar", Named(KeysOf(Read(Calendar)))),
             ("Sync", Named(sync)),
             ("Policy", Named(policy)),
-            .. ObjectKind.All.Select(kind => (kind.Name, kind.HasNames ? Named(kind.Shape.Describe()) : kind.Shape.Describe())),
+            .. ObjectKind.All.Select(kind =>
+                (kind.Name, kind.HasNames ? Named(kind.Shape.Describe()) : kind.Shape.Describe())
+            ),
         ];
         foreach (var (_, keys) in kinds)
         {
@@ -105,7 +107,9 @@ public static class ConfigurationSchema
                 ["probes"] = new JsonObject { ["items"] = probe.DeepClone() },
                 ["idle"] = probe.DeepClone(),
             },
-            ["allOf"] = new JsonArray([.. schema.ResourceTypes.Select(type => When("type", type.Name, Properties(type)))]),
+            ["allOf"] = new JsonArray([
+                .. schema.ResourceTypes.Select(type => When("type", type.Name, Properties(type))),
+            ]),
         };
 
     private static JsonObject Properties(ResourceTypeInfo type) =>
@@ -113,7 +117,9 @@ public static class ConfigurationSchema
         {
             ["properties"] = new JsonObject(
                 type.Properties.DistinctBy(one => one.Name)
-                    .Select(one => KeyValuePair.Create(one.Name, (JsonNode?)new JsonObject { ["description"] = one.Help }))
+                    .Select(one =>
+                        KeyValuePair.Create(one.Name, (JsonNode?)new JsonObject { ["description"] = one.Help })
+                    )
             ),
         };
 

@@ -1,6 +1,8 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Holdfast.Configuration;
+using Holdfast.Configuration.Secrets;
+using Holdfast.Contracts.Policies;
 using Holdfast.Management.Declarations.Kinds;
 using Holdfast.Management.Declarations.Shapes;
 using Holdfast.Management.Policies;
@@ -135,6 +137,11 @@ public sealed class ObjectDocuments
         {
             var value = declared.Kind.Normalize(declared.Name, declared.Value);
             var problems = declared.Kind.Validate(declared.Name, value).ToList();
+            problems.AddRange(
+                from leaf in declared.Kind.Shape.Flatten(value)
+                where leaf.Text.Contains(SecretText.Masked, StringComparison.Ordinal)
+                select new PolicyProblem(leaf.Key, SecretText.MaskedValueProblem)
+            );
             foreach (var problem in problems)
                 Report(declared, problem.Field, problem.Message);
             if (problems.Count == 0)

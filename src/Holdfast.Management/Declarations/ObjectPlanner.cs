@@ -59,7 +59,11 @@ internal sealed class ObjectPlanner(
 
             // The messages of some keys quote their value.
             foreach (var problem in problems)
-                documents.Report(declared, problem.Field, problem.Message.Replace(value, "(secret)", StringComparison.Ordinal));
+                documents.Report(
+                    declared,
+                    problem.Field,
+                    problem.Message.Replace(value, "(secret)", StringComparison.Ordinal)
+                );
             return;
         }
     }
@@ -92,7 +96,9 @@ internal sealed class ObjectPlanner(
         return own;
 
         string? RefuseMissing(string why) =>
-            Refuse($"there is no secret '{reference.Name}'.{why} Create it with 'holdfast secret set {reference.Name}'.");
+            Refuse(
+                $"there is no secret '{reference.Name}'.{why} Create it with 'holdfast secret set {reference.Name}'."
+            );
 
         string? Refuse(string message)
         {

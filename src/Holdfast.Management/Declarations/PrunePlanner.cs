@@ -1,6 +1,7 @@
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
+using Holdfast.Contracts.Fleet;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Policies;
 using Holdfast.Management.Declarations.Kinds;
@@ -55,6 +56,11 @@ internal sealed class PrunePlanner(
                     _ => null,
                 };
                 Decide(new(kind.Name, name), reason);
+                if (kind is VaultKind && reason is null && VaultKind.Parse(value).VaultPassword is not null)
+                    _warnings.Add(
+                        $"Unregistering vault {name} deletes its sealed password. "
+                            + "Its data stays, and can be opened with its recovery sheet."
+                    );
                 if (kind is AlertRuleKind && AlertRuleKind.FindBuiltIn(name) is not null)
                     _warnings.Add($"Alert rule {name} is built in, so deleting it restores its defaults.");
             }
@@ -113,7 +119,10 @@ internal sealed class PrunePlanner(
     private List<RoleSpec> PlanRoles(List<RoleSpec> declared, IReadOnlyList<Policy> policies)
     {
         List<RoleSpec> kept = [.. declared, .. cluster.Temporary];
-        var missing = cluster.Roles.Select(role => role.Spec).ExceptBy(kept.Select(role => role.Name), role => role.Name).ToList();
+        var missing = cluster
+            .Roles.Select(role => role.Spec)
+            .ExceptBy(kept.Select(role => role.Name), role => role.Name)
+            .ToList();
         while (missing.Find(role => WhyNeeded(role, kept, policies) is not null) is { } needed)
         {
             Decide(RemovalOf(needed), WhyNeeded(needed, kept, policies));
@@ -125,6 +134,11 @@ internal sealed class PrunePlanner(
         {
             var used = missing.SelectMany(UsedBy).ToHashSet();
             var unused = missing.FindAll(role => !used.Contains(role.Name.Value)) is [_, ..] some ? some : missing;
+            _warnings.AddRange(
+                from role in unused
+                where RemovalOf(role).Kind == Removal.Role && role.Desired == DesiredState.Online
+                select $"Deleting role {role.Name} stops it."
+            );
             _removals.AddRange(unused.Select(RemovalOf).OrderBy(one => one.Kind, StringComparer.Ordinal));
             missing = [.. missing.Except(unused)];
         }
@@ -139,6 +153,11 @@ internal sealed class PrunePlanner(
             return "it runs the management service";
         if (historyRoles.Contains(name))
             return "it stores the management history";
+        if (
+            role.Resources.Any(resource => resource.Type == FleetServerLink.ResourceType)
+            && policies.FirstOrDefault(one => one.Fleet is not null) is { } fleet
+        )
+            return $"policy {fleet.Name} backs up fleet machines";
         if (kept.Find(other => UsedBy(other).Contains(name)) is { } user)
             return $"{user.Name} depends on it";
         var policy = policies.FirstOrDefault(one => one.Things.Any(item => item.With?.Split('/')[0] == name));
@@ -154,13 +173,18 @@ internal sealed class PrunePlanner(
             : null;
     }
 
-    private static string? WhyChannelNeeded(string name, IReadOnlyList<DeclaredObject> declared, IReadOnlyList<Policy> policies)
+    private static string? WhyChannelNeeded(
+        string name,
+        IReadOnlyList<DeclaredObject> declared,
+        IReadOnlyList<Policy> policies
+    )
     {
         if (policies.FirstOrDefault(one => one.AlertChannels.Contains(name)) is { } policy)
             return $"policy {policy.Name} uses it";
         var user = declared.FirstOrDefault(one =>
-            one.Kind is ReportKind ? ReportKind.Parse(one.Value).Channel == name
-            : one.Kind is AlertRuleKind && AlertRuleKind.ChannelsOf(one.Value).Contains(name)
+            one.Kind is ReportKind
+                ? ReportKind.Parse(one.Value).Channel == name
+                : one.Kind is AlertRuleKind && AlertRuleKind.ChannelsOf(one.Value).Contains(name)
         );
         return user is null ? null : $"{user.Kind.LabelOf(user.Name)} uses it";
     }

@@ -6,7 +6,8 @@ namespace Holdfast.Vault.Backends;
 internal static class DirectoryErrors
 {
     public static HoldfastException Gone(DirectoryBackend backend) =>
-        new(ErrorKind.Unavailable, "vault.unreachable", $"There is no directory {backend.Location}.", "Mount its disk, or create a vault: holdfast vault init");
+        new(ErrorKind.Unavailable, "vault.unreachable", $"There is no directory {backend.Location}.",
+            "Mount its disk, or create a vault: holdfast vault init", details: new(Errno: Errno.NoSuchFile));
 
     public static HoldfastException Of(DirectoryBackend backend, Exception error) => Errno.Of(error) switch
     {

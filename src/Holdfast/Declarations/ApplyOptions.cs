@@ -22,8 +22,7 @@ internal sealed class ApplyOptions(bool needsFile)
     public Option<string[]> CreateVault { get; } =
         new("--create-vault")
         {
-            Description =
-                "Initialize this vault if it is neither registered nor at its location. Can be repeated.",
+            Description = "Initialize this vault if it is neither registered nor at its location. Can be repeated.",
             HelpName = "NAME",
         };
 
@@ -35,12 +34,20 @@ internal sealed class ApplyOptions(bool needsFile)
 
         // Roles and jobs can be applied while the management service is down.
         if (objects.IsEmpty && !run.Get(Prune) && !run.Has(CreateVault))
-            return (isDryRun, _) => files.LocateAsync(() => ApplyCommand.ApplyAsync(run.Agent, files.Text, isDryRun, stop));
+            return (isDryRun, _) =>
+                files.LocateAsync(() => ApplyCommand.ApplyAsync(run.Agent, files.Text, isDryRun, stop));
         if (objects.Problems.Count > 0)
             throw DeclarationErrors.Of(objects.Problems.Select(files.Locate));
         var secrets = LocalSecrets.Read(run, files, objects);
         var request = new ConfigurationRequest(files.Files, secrets, run.Get(CreateVault), run.Get(Prune));
         return (isDryRun, removals) =>
-            run.Agent.CallAsync(ConfigurationApi.Apply.With("dryRun", isDryRun), request with { Removals = removals }, stop);
+            run.Agent.CallAsync(
+                ConfigurationApi.Apply.With("dryRun", isDryRun),
+                request with
+                {
+                    Removals = removals,
+                },
+                stop
+            );
     }
 }

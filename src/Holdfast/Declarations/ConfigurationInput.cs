@@ -86,7 +86,13 @@ internal static class ConfigurationInput
         catch (Exception error) when (error is UnauthorizedAccessException or IOException)
         {
             var kind = error is IOException ? ErrorKind.Invalid : ErrorKind.Forbidden;
-            throw new HoldfastException(kind, "file.forbidden", $"Cannot read '{directory}': {error.Message}", null, error);
+            throw new HoldfastException(
+                kind,
+                "file.forbidden",
+                $"Cannot read '{directory}': {error.Message}",
+                null,
+                error
+            );
         }
     }
 }

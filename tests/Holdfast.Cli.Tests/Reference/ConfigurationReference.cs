@@ -21,7 +21,9 @@ internal static class ConfigurationReference
             .Add(
                 """
                 `holdfast apply -f FILE` reads YAML documents separated by `---`. A document holds `roles` (a map by
-                name), or has a `kind` (`Job`, `Calendar`, `Policy` or `Sync`) and a `name`. Unknown keys are refused.
+                name), or has a `kind` and a `name`. The kinds are `Job`, `Calendar`, `Policy`, `Sync`, `Vault`,
+                `Channel`, `AlertRule`, `Report`, `User`, `SignIn` and `Settings`. The last two have no name. Unknown
+                keys are refused. A *reference* names a [secret](../guides/configuration-in-git.md#refer-to-secrets).
                 `holdfast config check FILE` validates a file without a cluster.
 
                 [Values](values.md) lists the forms of sizes, durations, booleans, times and schedules.
@@ -33,6 +35,7 @@ internal static class ConfigurationReference
             .Add(Jobs)
             .Add(Policies)
             .Add(Syncs)
+            .Add(ObjectReference.Text)
             .ToString();
     }
 

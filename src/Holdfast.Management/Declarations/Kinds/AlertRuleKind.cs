@@ -48,7 +48,8 @@ internal sealed class AlertRuleKind() : ObjectKind("AlertRule", "alert rule")
     public override Task DeleteAsync(string objectName, ConfigurationContext context) =>
         context.Api.CallAsync(AlertApi.DeleteRule.At(objectName));
 
-    public static AlertRule? FindBuiltIn(string name) => DefaultAlertRules.All.FirstOrDefault(rule => rule.Name == name);
+    public static AlertRule? FindBuiltIn(string name) =>
+        DefaultAlertRules.All.FirstOrDefault(rule => rule.Name == name);
 
     protected override ShapeField? Adjust(string jsonPath, ShapeField field) =>
         jsonPath switch

@@ -115,7 +115,8 @@ internal sealed class SignInKind() : ObjectKind("SignIn", "sign-in")
         };
     }
 
-    private static SignInDocument Parse(JsonObject value) => value.Deserialize(SignInDocumentJson.Default.SignInDocument)!;
+    private static SignInDocument Parse(JsonObject value) =>
+        value.Deserialize(SignInDocumentJson.Default.SignInDocument)!;
 
     private static bool IsSameClient(SsoSettings? one, SsoSettings? other) =>
         (one?.Issuer, one?.ClientId) == (other?.Issuer, other?.ClientId);

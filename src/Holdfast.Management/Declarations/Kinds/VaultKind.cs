@@ -6,6 +6,7 @@ using Holdfast.Contracts;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Policies;
 using Holdfast.Contracts.Vaults;
+using Holdfast.Linux.Native;
 using Holdfast.Management.Declarations.Shapes;
 using Holdfast.Management.Vaults;
 
@@ -101,9 +102,10 @@ internal sealed class VaultKind() : ObjectKind("Vault", "vault")
             return;
         var vault = new VaultRecord(update.Name, put.Location, "", put.Node);
         var failure = await context.Vaults.ProbeAsync(vault, context.Cancellation);
-        if (failure?.Code == "vault.not-one" && mayCreate)
+        var isAbsent = failure is { Code: "vault.not-one" } or { Details.Errno: Errno.NoSuchFile };
+        if (isAbsent && mayCreate)
             context.Warnings.Add($"There is no vault at {put.Location} yet, so vault {update.Name} is created empty.");
-        else if (failure?.Code == "vault.not-one")
+        else if (isAbsent)
             throw Invalid(
                 "location",
                 $"there is no vault at {put.Location}. Check the location, and that its disk is mounted."
@@ -167,7 +169,9 @@ internal sealed class VaultKind() : ObjectKind("Vault", "vault")
         Parse(stored).Location != Parse(declared).Location;
 
     private static bool IsElsewhere(ObjectUpdate update) =>
-        update.Before is not { } stored || IsMoved(stored, update.After) || Parse(stored).Node != Parse(update.After).Node;
+        update.Before is not { } stored
+        || IsMoved(stored, update.After)
+        || Parse(stored).Node != Parse(update.After).Node;
 
     // Without the credentials that stay, because a request that contains any cannot wait for approval.
     private static VaultPut RequestOf(ObjectUpdate update)

@@ -13,7 +13,9 @@ internal sealed class ListShape(ValueShape item) : ValueShape
     public override JsonNode? Read(YamlNode node, string path, YamlReading reading)
     {
         if (node is YamlSequenceNode list)
-            return new JsonArray([.. list.Children.Select((one, index) => item.Read(one, $"{path}[{index}]", reading))]);
+            return new JsonArray([
+                .. list.Children.Select((one, index) => item.Read(one, $"{path}[{index}]", reading)),
+            ]);
         if (node is YamlScalarNode && item is ScalarShape)
             return new JsonArray(item.Read(node, path, reading));
         reading.Report(path, "must be a list.", node);

@@ -27,7 +27,7 @@ internal sealed class ScalarShape(
 
     public static ScalarShape Number { get; } =
         new(
-            OfType("number"),
+            new() { ["type"] = new JsonArray("number", "null") },
             text =>
                 double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var number)
                 && double.IsFinite(number)
@@ -55,7 +55,8 @@ internal sealed class ScalarShape(
         List<string> words = [.. names.Select(JsonNamingPolicy.KebabCaseLower.ConvertName)];
         return new(
             new() { ["enum"] = new JsonArray([.. words.Select(word => (JsonNode)word)]) },
-            text => names.FirstOrDefault(name => name.Equals(text.Replace("-", ""), StringComparison.OrdinalIgnoreCase)),
+            text =>
+                names.FirstOrDefault(name => name.Equals(text.Replace("-", ""), StringComparison.OrdinalIgnoreCase)),
             text => NearestName.Sentence("value", text, words),
             value => DeclarationWriter.Scalar(JsonNamingPolicy.KebabCaseLower.ConvertName((string)value!))
         );

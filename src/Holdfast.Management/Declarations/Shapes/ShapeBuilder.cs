@@ -43,7 +43,9 @@ internal sealed class ShapeBuilder(Func<string, ShapeField, ShapeField?> adjust)
         var info = options.GetTypeInfo(type);
         if (type.IsEnum)
             return ScalarShape.Choice([
-                .. Enum.GetValues(type).Cast<object>().Select(one => (string)JsonSerializer.SerializeToNode(one, info)!),
+                .. Enum.GetValues(type)
+                    .Cast<object>()
+                    .Select(one => (string)JsonSerializer.SerializeToNode(one, info)!),
             ]);
         return (info.Kind, Type.GetTypeCode(type)) switch
         {
