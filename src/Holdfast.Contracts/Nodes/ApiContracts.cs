@@ -216,7 +216,9 @@ public sealed record MaintenanceRequest(double Seconds, string? Reason);
 /// <param name="Calendars">The same of calendars; null when the declaration has none.</param>
 /// <param name="Policies">The same of policies, which the management service takes; null when the declaration has none.</param>
 /// <param name="Warnings">What is valid, but probably not meant; null when there is nothing.</param>
-public sealed record ApplyResponse(IReadOnlyList<RoleChange> Changes, IReadOnlyList<CalendarChange>? Calendars = null, IReadOnlyList<PolicyChange>? Policies = null, IReadOnlyList<string>? Warnings = null)
+public sealed record ApplyResponse(
+    IReadOnlyList<RoleChange> Changes, IReadOnlyList<CalendarChange>? Calendars = null,
+    IReadOnlyList<PolicyChange>? Policies = null, IReadOnlyList<string>? Warnings = null)
 {
     /// <summary>Gets the changes of vaults, channels, alert rules, reports, users, sign-in and settings.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

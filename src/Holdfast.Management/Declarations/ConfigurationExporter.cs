@@ -5,7 +5,9 @@ using Holdfast.Management.Policies;
 
 namespace Holdfast.Management.Declarations;
 
-/// <summary>Writes what administrators declared. The text has no time or ID, so equal set-ups give equal texts.</summary>
+/// <summary>
+/// Writes what administrators declared. The text has no time or ID, so equal set-ups give equal texts.
+/// </summary>
 internal static class ConfigurationExporter
 {
     /// <param name="isMasked">Whether to mask passwords that are written out in commands and variables.</param>

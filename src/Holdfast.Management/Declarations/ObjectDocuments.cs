@@ -10,7 +10,9 @@ using YamlDotNet.RepresentationModel;
 
 namespace Holdfast.Management.Declarations;
 
-/// <summary>The documents of a text that have an <see cref="ObjectKind"/>, validated as far as needs no cluster.</summary>
+/// <summary>
+/// The documents of a text that have an <see cref="ObjectKind"/>, validated as far as needs no cluster.
+/// </summary>
 public sealed class ObjectDocuments
 {
     private readonly YamlReading _reading = new(ConfigurationFiles.JoinedName);
@@ -35,7 +37,9 @@ public sealed class ObjectDocuments
             Others = PolicyDocuments.Of(yaml, root => KindOf(root) is not null).Others;
     }
 
-    /// <summary>Gets whether there are none. That includes a text with a syntax error, which is left to others.</summary>
+    /// <summary>
+    /// Gets whether there are none. That includes a text with a syntax error, which is left to others.
+    /// </summary>
     public bool IsEmpty { get; } = true;
 
     /// <summary>Gets the other documents, each on its original lines; empty if these were all.</summary>

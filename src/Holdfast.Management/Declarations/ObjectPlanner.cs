@@ -5,7 +5,9 @@ using Holdfast.Management.Declarations.Shapes;
 
 namespace Holdfast.Management.Declarations;
 
-/// <summary>Resolves the secrets of declared objects, and compares them with the stored ones. Changes nothing.</summary>
+/// <summary>
+/// Resolves the secrets of declared objects, and compares them with the stored ones. Changes nothing.
+/// </summary>
 /// <param name="given">The values of the references to files and variables, by their key.</param>
 internal sealed class ObjectPlanner(
     ObjectDocuments documents,

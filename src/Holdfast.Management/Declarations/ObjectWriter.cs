@@ -47,7 +47,9 @@ internal static class ObjectWriter
         }
     }
 
-    /// <summary>The name under which a file refers to an object's own secret, such as <c>vault-office-password</c>.</summary>
+    /// <summary>
+    /// The name under which a file refers to an object's own secret, such as <c>vault-office-password</c>.
+    /// </summary>
     public static string SecretNameOf(ObjectKind kind, string name, SecretField secret)
     {
         var full = $"{kind.LabelOf(name)}-{secret.Key}".Replace(' ', '-').Replace('.', '-');

@@ -10,7 +10,9 @@ using Microsoft.AspNetCore.Http;
 
 namespace Holdfast.Management.Declarations;
 
-/// <summary>Calls the service's own operations as the sender of a request, with their validation and approvals.</summary>
+/// <summary>
+/// Calls the service's own operations as the sender of a request, with their validation and approvals.
+/// </summary>
 internal sealed class OperationCaller(IReadOnlyList<Operation> operations, HttpContext outer, Person by)
 {
     private const string WaitingCode = "approval.waiting";

@@ -39,7 +39,9 @@ internal sealed partial class VaultDesk
     public async Task<VaultLogin?> FindLoginAsync(VaultRecord vault, Person by, CancellationToken cancellationToken) =>
         (await FindAccessAsync(vault with { PasswordFile = "" }, by, cancellationToken))?.Login;
 
-    /// <summary>Returns why there is no reachable vault at a location, which need not be registered; else null.</summary>
+    /// <summary>
+    /// Returns why there is no reachable vault at a location, which need not be registered; else null.
+    /// </summary>
     public async Task<HoldfastException?> ProbeAsync(VaultRecord vault, CancellationToken cancellationToken)
     {
         using var limit = new CancellationTokenSource(SheetCheckLimit, time);

@@ -109,7 +109,9 @@ internal sealed partial class VaultDesk(AgentLink agent, Documents documents, Cl
 
     /// <summary>Makes or changes a vault's name; the vault itself is not touched unless it is created.</summary>
     /// <returns>A warning about the vault that was created, if any.</returns>
-    /// <exception cref="HoldfastException">Codes <c>vault.invalid</c>, <c>vault.changed</c>, <c>vault.sheet-unsaved</c>, or what the vault says.</exception>
+    /// <exception cref="HoldfastException">
+    /// Codes <c>vault.invalid</c>, <c>vault.changed</c>, <c>vault.sheet-unsaved</c>, or what the vault says.
+    /// </exception>
     public async Task<string?> PutAsync(string name, VaultPut put, Person by, CancellationToken cancellationToken)
     {
         (put, var location, var login, var before) = Validate(name, put);

@@ -10,7 +10,9 @@ namespace Holdfast.Cli.Declarations;
 internal static class LocalSecrets
 {
     /// <returns>The values, by the key that refers to each.</returns>
-    /// <exception cref="HoldfastException">Code <c>declaration.invalid</c>, with every secret that is missing.</exception>
+    /// <exception cref="HoldfastException">
+    /// Code <c>declaration.invalid</c>, with every secret that is missing.
+    /// </exception>
     public static Dictionary<string, string> Read(Invocation run, ConfigurationFiles files, ObjectDocuments objects)
     {
         Dictionary<string, string> values = [];

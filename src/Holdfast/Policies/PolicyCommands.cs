@@ -64,7 +64,11 @@ internal static class PolicyCommands
     {
         var file = ConfigurationInput.Option();
         var strict = new Option<bool>("--strict") { Description = "Exit with 4 if a policy has an error or a note." };
-        return new Verb("preview", "Preview the policies in a file: protected items, warnings and the jobs that would be created, changed or removed. Changes nothing.", "holdfast policy preview -f policies.yaml")
+        return new Verb(
+            "preview",
+            "Preview the policies in a file: protected items, warnings and the jobs that would be created, changed "
+                + "or removed. Changes nothing.",
+            "holdfast policy preview -f policies.yaml")
             { file, strict }
             .Does(async (run, cancellationToken) =>
             {

@@ -24,7 +24,7 @@ internal static class ObjectReference
         | `min-severity` | It receives every alert from `info`, `warning` or `critical` on. | none |
         | `mail`: `host`, `from`, `to` | The server, the sender and a list of recipients. | required |
         | `mail`: `port` | The server's port. | 587 |
-        | `mail`: `security` | `start-tls`, `tls` or `none`. | `tls` on port 465, else `start-tls` |
+        | `mail`: `security` | `starttls`, `tls` or `none`. | `tls` on port 465, else `starttls` |
         | `mail`: `ca-file` | The certificates to trust. | the system's |
         | `mail`: `user`, `password`, `password-file` | The account, with a reference or a file on the nodes. | none |
         | `mail`: `oauth` | A map of `token-url`, `client-id` and `scope`. The password is the client secret. | none |

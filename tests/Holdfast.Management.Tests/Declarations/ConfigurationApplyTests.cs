@@ -17,7 +17,7 @@ public sealed class ConfigurationApplyTests(DevService dev) : IClassFixture<DevS
     [Fact]
     public async Task Diff_exits_with_4_only_when_asked_and_while_something_differs()
     {
-        var (one, two) = (_folder.Write("1.yaml", Channel("one")), _folder.Write("2.yaml", Channel("two")));
+        var (one, two) = (_folder.Write("1.yaml", ChannelYaml("one")), _folder.Write("2.yaml", ChannelYaml("two")));
 
         await dev.RunAsync(0, ["diff", "-f", one, "-f", two]);
         Assert.Contains("+ channel two", await dev.RunAsync(4, ["diff", "-f", one, "-f", two, "--exit-code"]));
@@ -41,7 +41,7 @@ public sealed class ConfigurationApplyTests(DevService dev) : IClassFixture<DevS
     public async Task One_invalid_file_changes_nothing(string yaml, string error)
     {
         var before = await ExportAsync(dev);
-        _folder.Write("a.yaml", Vault("unborn", _folder.Path), Channel("unborn"));
+        _folder.Write("a.yaml", VaultYaml("unborn", _folder.Path), ChannelYaml("unborn"));
         _folder.Write("bad.yaml", yaml);
 
         var output = await dev.RunAsync(2, ["apply", "-f", _folder.Path, "--create-vault", "unborn"]);
@@ -54,7 +54,7 @@ public sealed class ConfigurationApplyTests(DevService dev) : IClassFixture<DevS
     [Fact]
     public async Task A_vault_is_created_only_on_request_and_never_in_place_of_a_registered_one()
     {
-        var (file, location) = (_folder.Write("v.yaml", Vault("disk", _folder.Path)), $"{_folder.Path}/disk");
+        var (file, location) = (_folder.Write("v.yaml", VaultYaml("disk", _folder.Path)), $"{_folder.Path}/disk");
         string[] create = ["apply", "-f", file, "--create-vault", "disk"];
         Assert.Contains("--create-vault disk", await dev.RunAsync(2, ["apply", "-f", file]));
         await dev.RunAsync(0, [.. create, "--dry-run"]);
@@ -74,7 +74,7 @@ public sealed class ConfigurationApplyTests(DevService dev) : IClassFixture<DevS
     [Fact]
     public async Task The_same_password_again_keeps_the_jobs_and_the_saved_sheet()
     {
-        var file = _folder.Write("v.yaml", Vault("same", _folder.Path), Policy("same", _folder.Path, "same"));
+        var file = _folder.Write("v.yaml", VaultYaml("same", _folder.Path), PolicyYaml("same", _folder.Path, "same"));
         await dev.RunAsync(0, ["apply", "-f", file, "--create-vault", "same"]);
         await SaveSheetAsync("same");
         var before = await PasswordAndSheetAsync();
@@ -110,7 +110,7 @@ public sealed class ConfigurationApplyTests(DevService dev) : IClassFixture<DevS
     [Fact]
     public async Task A_password_that_is_written_out_is_masked_and_the_mask_is_never_applied()
     {
-        var file = _folder.Write("c.yaml", Channel("literal", "/bin/true, --password, hunter22"));
+        var file = _folder.Write("c.yaml", ChannelYaml("literal", "/bin/true, --password, hunter22"));
         await dev.RunAsync(0, ["apply", "-f", file]);
 
         var export = await dev.TryAsync(["config", "export"]);
@@ -135,7 +135,7 @@ public sealed class ConfigurationApplyTests(DevService dev) : IClassFixture<DevS
     public async Task The_last_administrator_cannot_be_demoted()
     {
         var before = await ExportAsync(dev);
-        var file = _folder.Write("u.yaml", Channel("unborn"), "{ kind: User, name: admin, level: viewer }\n");
+        var file = _folder.Write("u.yaml", ChannelYaml("unborn"), "{ kind: User, name: admin, level: viewer }\n");
 
         Assert.Contains("person.last-admin", await dev.RunAsync(4, ["apply", "-f", file]));
 
@@ -145,7 +145,7 @@ public sealed class ConfigurationApplyTests(DevService dev) : IClassFixture<DevS
     [Fact]
     public async Task A_strict_preview_fails_for_a_policy_with_an_error()
     {
-        var file = _folder.Write("p.yaml", Policy("strict", _folder.Path, "absent"));
+        var file = _folder.Write("p.yaml", PolicyYaml("strict", _folder.Path, "absent"));
 
         await dev.RunAsync(0, ["policy", "preview", "-f", file]);
         await dev.RunAsync(4, ["policy", "preview", "-f", file, "--strict"]);
@@ -159,7 +159,7 @@ public sealed class ConfigurationApplyTests(DevService dev) : IClassFixture<DevS
         using var client = await dev.WithTokenAsync(level, areas);
 
         var export = await client.RefusedAsync(HttpMethod.Get, "configuration");
-        var apply = await client.RefusedAsync(HttpMethod.Post, "configuration", Request(Channel("unborn")));
+        var apply = await client.RefusedAsync(HttpMethod.Post, "configuration", Request(ChannelYaml("unborn")));
 
         Assert.Equal((HttpStatusCode.Forbidden, HttpStatusCode.Forbidden), (export.Status, apply.Status));
     }

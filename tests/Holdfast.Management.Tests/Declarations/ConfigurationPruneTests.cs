@@ -24,10 +24,10 @@ public sealed class ConfigurationPruneTests : IAsyncLifetime, IDisposable
         _folder.Write("mirror/.keep");
         var all = _folder.Write(
             "all.yaml",
-            Vault("office", _folder.Path),
-            Policy("gold", _folder.Path),
-            Cluster(_folder.Path, await NodeOfAsync(_dev)),
-            Channel("ops"),
+            VaultYaml("office", _folder.Path),
+            PolicyYaml("gold", _folder.Path),
+            ClusterYaml(_folder.Path, await NodeOfAsync(_dev)),
+            ChannelYaml("ops"),
             "{ kind: AlertRule, name: mine, trigger: node-down, escalation: [{ channels: ops }] }\n",
             "{ kind: User, name: maria, level: viewer }\n"
         );
@@ -56,8 +56,14 @@ public sealed class ConfigurationPruneTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task A_prune_deletes_nothing_that_is_needed_unconfirmed_or_in_an_unreadable_file()
     {
-        var policy = Policy("gold", _folder.Path) + "alert-channels: [ops]\n";
-        var all = _folder.Write("all.yaml", Vault("office", _folder.Path), Channel("ops"), Channel("spare"), policy);
+        var policy = PolicyYaml("gold", _folder.Path) + "alert-channels: [ops]\n";
+        var all = _folder.Write(
+            "all.yaml",
+            VaultYaml("office", _folder.Path),
+            ChannelYaml("ops"),
+            ChannelYaml("spare"),
+            policy
+        );
         await _dev.RunAsync(0, ["apply", "-f", all, "--create-vault", "office"]);
         await _dev.RunAsync(0, ["vault", "sheet", "office"]);
         await _dev.RunAsync(0, ["vault", "sheet", "office", "--saved"]);
@@ -77,9 +83,13 @@ public sealed class ConfigurationPruneTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task A_policy_that_a_file_renames_is_not_pruned()
     {
-        var all = _folder.Write("all.yaml", Vault("office", _folder.Path), Policy("gold", _folder.Path));
+        var all = _folder.Write("all.yaml", VaultYaml("office", _folder.Path), PolicyYaml("gold", _folder.Path));
         await _dev.RunAsync(0, ["apply", "-f", all, "--create-vault", "office"]);
-        _folder.Write("all.yaml", Vault("office", _folder.Path), Policy("documents", _folder.Path) + "id: gold\n");
+        _folder.Write(
+            "all.yaml",
+            VaultYaml("office", _folder.Path),
+            PolicyYaml("documents", _folder.Path) + "id: gold\n"
+        );
 
         var done = await JsonAsync(_dev, "apply", "-f", all, "--prune", "--yes");
 

@@ -29,8 +29,8 @@ public sealed partial class ConfigurationRoundTripTests : IAsyncLifetime, IDispo
         var url = $"http://127.0.0.1:{port}/planted-path";
         _folder.Write("url", url);
         _folder.Write("mirror/.keep");
-        _folder.Write("set-up/objects.yaml", Objects(_folder.Path, node, port));
-        _folder.Write("set-up/more/cluster.yml", Cluster(_folder.Path, node), Policy("gold", _folder.Path));
+        _folder.Write("set-up/objects.yaml", ObjectsYaml(_folder.Path, node, port));
+        _folder.Write("set-up/more/cluster.yml", ClusterYaml(_folder.Path, node), PolicyYaml("gold", _folder.Path));
         string[] apply = ["apply", "-f", $"{_folder.Path}/set-up", "--create-vault", "office"];
         await _first.RunAsync(0, ["secret", "set", "shop-db"], Password);
         Assert.True((await JsonAsync(_first, apply)).GetProperty("changed").GetBoolean());
@@ -61,7 +61,7 @@ public sealed partial class ConfigurationRoundTripTests : IAsyncLifetime, IDispo
     [Fact]
     public async Task A_renamed_policy_keeps_its_snapshots_in_a_new_cluster()
     {
-        var files = _folder.Write("gold.yaml", Vault("office", _folder.Path), Policy("gold", _folder.Path));
+        var files = _folder.Write("gold.yaml", VaultYaml("office", _folder.Path), PolicyYaml("gold", _folder.Path));
         await _first.RunAsync(0, ["apply", "-f", files, "--create-vault", "office"]);
         await _first.RunAsync(0, ["policy", "run", "gold", "--wait"]);
         await _first.RunAsync(0, ["policy", "rename", "gold", "documents"]);

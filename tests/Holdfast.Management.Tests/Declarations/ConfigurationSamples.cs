@@ -7,7 +7,7 @@ internal static class ConfigurationSamples
     /// <summary>Gives every key of every kind of object another value than its default.</summary>
     /// <param name="folder">Has the files <c>password</c> and <c>url</c>.</param>
     /// <param name="port">A local port on which nothing listens.</param>
-    public static string Objects(string folder, string node, int port) =>
+    public static string ObjectsYaml(string folder, string node, int port) =>
         $$"""
             kind: Vault
             name: office
@@ -124,7 +124,7 @@ internal static class ConfigurationSamples
             """;
 
     /// <summary>A role, a calendar, a job and a sync, none of which runs.</summary>
-    public static string Cluster(string folder, string node) =>
+    public static string ClusterYaml(string folder, string node) =>
         $$"""
             roles:
               web:
@@ -162,7 +162,7 @@ internal static class ConfigurationSamples
 
             """;
 
-    public static string Policy(string name, string folder, string vault = "office") =>
+    public static string PolicyYaml(string name, string folder, string vault = "office") =>
         $$"""
             kind: Policy
             name: {{name}}
@@ -174,10 +174,10 @@ internal static class ConfigurationSamples
 
             """;
 
-    public static string Vault(string name, string folder) =>
+    public static string VaultYaml(string name, string folder) =>
         $"{{ kind: Vault, name: {name}, location: {folder}/{name}, password: {{ file: {folder}/password }} }}\n";
 
-    public static string Channel(string name, string program = "/bin/true") =>
+    public static string ChannelYaml(string name, string program = "/bin/true") =>
         $"{{ kind: Channel, name: {name}, command: {{ command: [{program}], user: {Environment.UserName} }} }}\n";
 
     public static string Join(params string[] documents) => string.Join("---\n", documents);

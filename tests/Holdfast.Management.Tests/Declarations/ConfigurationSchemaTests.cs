@@ -26,8 +26,8 @@ public sealed class ConfigurationSchemaTests
         var examples = Regex.Matches(guide, "^```yaml\n(.*?)^```", RegexOptions.Singleline | RegexOptions.Multiline);
 
         var errors = await ValidateAsync([
-            Objects("/srv", "a", 25),
-            Cluster("/srv", "a"),
+            ObjectsYaml("/srv", "a", 25),
+            ClusterYaml("/srv", "a"),
             ConfigurationTextTests.EveryPolicyKey + "\n",
             .. examples.Select(example => example.Groups[1].Value),
         ]);

@@ -31,10 +31,14 @@ internal abstract class ObjectKind(string name, string noun)
 
     public string Noun => noun;
 
-    /// <summary>Gets whether there can be several. A kind that exists once has the empty name, and is never pruned.</summary>
+    /// <summary>
+    /// Gets whether there can be several. A kind that exists once has the empty name, and is never pruned.
+    /// </summary>
     public virtual bool HasNames => true;
 
-    /// <summary>Gets whether it is applied before roles and policies. What controls access is applied after them.</summary>
+    /// <summary>
+    /// Gets whether it is applied before roles and policies. What controls access is applied after them.
+    /// </summary>
     public virtual bool PrecedesPolicies => true;
 
     public MapShape Shape => field ??= new ShapeBuilder(Adjust).Build(Type);
@@ -80,7 +84,9 @@ internal abstract class ObjectKind(string name, string noun)
     /// <summary>Adjusts the keys whose meaning depends on the stored object.</summary>
     public virtual void Complete(JsonObject stored, JsonObject declared) { }
 
-    /// <summary>Whether a stored secret stays valid. It must not reach another server than it was entered for.</summary>
+    /// <summary>
+    /// Whether a stored secret stays valid. It must not reach another server than it was entered for.
+    /// </summary>
     public virtual bool CanKeep(SecretField secret, JsonObject stored, JsonObject declared) => true;
 
     /// <summary>Throws what saving a changed object would, and changes nothing.</summary>

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text.Json;
 using System.Text.Json.Nodes;
 using Holdfast.Configuration;
 using YamlDotNet.RepresentationModel;
@@ -49,16 +48,15 @@ internal sealed class ScalarShape(
             value => DeclarationWriter.Scalar(Durations.Format(TimeSpan.FromSeconds((double)value)))
         );
 
-    /// <param name="names">As in the API. Files have them with hyphens, and may use either spelling.</param>
+    /// <param name="names">As in the API. Files have them in lower case, as commands do.</param>
     public static ScalarShape Choice(IReadOnlyList<string> names)
     {
-        List<string> words = [.. names.Select(JsonNamingPolicy.KebabCaseLower.ConvertName)];
+        List<string> words = [.. names.Select(name => name.ToLowerInvariant())];
         return new(
             new() { ["enum"] = new JsonArray([.. words.Select(word => (JsonNode)word)]) },
-            text =>
-                names.FirstOrDefault(name => name.Equals(text.Replace("-", ""), StringComparison.OrdinalIgnoreCase)),
+            text => names.FirstOrDefault(name => name.Equals(text, StringComparison.OrdinalIgnoreCase)),
             text => NearestName.Sentence("value", text, words),
-            value => DeclarationWriter.Scalar(JsonNamingPolicy.KebabCaseLower.ConvertName((string)value!))
+            value => DeclarationWriter.Scalar(((string)value!).ToLowerInvariant())
         );
     }
 

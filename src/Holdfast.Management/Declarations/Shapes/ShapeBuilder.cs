@@ -5,7 +5,9 @@ using Holdfast.Contracts;
 
 namespace Holdfast.Management.Declarations.Shapes;
 
-/// <summary>Derives the keys of a kind from its type in the API, so that a new property becomes a key by itself.</summary>
+/// <summary>
+/// Derives the keys of a kind from its type in the API, so that a new property becomes a key by itself.
+/// </summary>
 /// <param name="adjust">Gets the JSON path and the derived field. Returns the field to use, or null for none.</param>
 internal sealed class ShapeBuilder(Func<string, ShapeField, ShapeField?> adjust)
 {
