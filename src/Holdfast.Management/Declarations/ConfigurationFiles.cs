@@ -16,8 +16,13 @@ public sealed partial class ConfigurationFiles
 
     private readonly List<(string Name, int LinesBefore)> _starts = [];
 
+    /// <exception cref="HoldfastException">One of several files is not valid YAML.</exception>
     public ConfigurationFiles(IReadOnlyList<ConfigurationFile> files)
     {
+        // In the joined text, an open bracket or quote would be noticed only in the next file.
+        if (files.Count > 1 && files.SelectMany(SyntaxErrorsOf).ToList() is [_, ..] errors)
+            throw DeclarationErrors.Of(errors);
+
         var (text, lines) = (new StringBuilder(), 0);
         foreach (var file in files)
         {
@@ -82,6 +87,13 @@ public sealed partial class ConfigurationFiles
             var message = located == error.Message && Files.Count == 1 ? $"{Name}: {located}" : located;
             throw new HoldfastException(error.Kind, error.Code, message, error.Hint, error);
         }
+    }
+
+    private static IEnumerable<DeclarationProblem> SyntaxErrorsOf(ConfigurationFile file)
+    {
+        var reading = new YamlReading(file.Name);
+        reading.Load(file.Text.TrimStart('\uFEFF'));
+        return reading.Problems;
     }
 
     [GeneratedRegex($"(?<=^ *){JoinedName}(?::(?<line>[0-9]{{1,9}}))?(?=:)", RegexOptions.Multiline)]

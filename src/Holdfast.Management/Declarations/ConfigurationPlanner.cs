@@ -27,9 +27,6 @@ internal sealed class ConfigurationPlanner(
     )
     {
         var declared = new ObjectDocuments(files.Text);
-        var vaults = declared.Objects.Where(one => one.Kind is VaultKind).Select(one => one.Name).ToList();
-        if (declared.Problems.Count == 0 && context.NewVaults.Except(vaults).FirstOrDefault() is { } stranger)
-            declared.Report("", $"does not declare vault {stranger}, which is to be created.");
         RequireValid();
         var stored = await ObjectSet.ReadAsync(context);
         var secrets = request.Secrets ?? new Dictionary<string, string>();
@@ -40,6 +37,10 @@ internal sealed class ConfigurationPlanner(
         var cluster = declared is { IsEmpty: false, Others: "" }
             ? new ApplyResponse([])
             : await files.LocateAsync(() => PreviewAsync(declared.Others, updates, isDryRun, context));
+        var vaults = declared.Objects.Where(one => one.Kind is VaultKind).Select(one => one.Name);
+        foreach (var stranger in context.NewVaults.Except(vaults))
+            declared.Report("", $"does not declare vault {stranger}, which is to be created.");
+        RequireValid();
         var removals = request.Prune ? await PlanPruneAsync(declared, stored.With(updates), context) : null;
         return new(updates, declared.Others, cluster, removals);
 

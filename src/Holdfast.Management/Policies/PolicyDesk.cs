@@ -192,6 +192,7 @@ internal sealed class PolicyDesk(AgentLink agent, Documents documents, ClusterFo
     private static ImmutableArray<Policy> Read(PolicyDocuments documents)
     {
         var (policies, problems) = PolicyText.Read(documents.Policies, "declaration");
+        problems = problems.AddRange(PolicyText.FindMasks(documents.Policies, "declaration"));
         return problems.IsEmpty ? policies : throw DeclarationErrors.Of(problems);
     }
 

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
+using Holdfast.Configuration.Secrets;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Policies;
@@ -54,7 +55,18 @@ public static class PolicyText
             warnings.AddRange(compiled.Warnings.Select(locate));
             return compiled.Problems;
         });
-        return (policies, problems, [.. warnings]);
+        return (policies, problems.AddRange(FindMasks(yaml, fileName)), [.. warnings]);
+    }
+
+    /// <summary>Finds the masks that an export has instead of passwords. They must not be saved.</summary>
+    internal static IEnumerable<DeclarationProblem> FindMasks(string yaml, string fileName)
+    {
+        if (!yaml.Contains(SecretText.Masked, StringComparison.Ordinal)) return [];
+        var reading = new YamlReading(fileName);
+        return from document in reading.Load(yaml)
+            from scalar in document.AllNodes.OfType<YamlScalarNode>()
+            where scalar.ToString().Contains(SecretText.Masked, StringComparison.Ordinal)
+            select reading.Locate("", $"a value {SecretText.MaskedValueProblem}", scalar);
     }
 
     private static (ImmutableArray<Policy> Policies, ImmutableArray<DeclarationProblem> Problems) Read(

@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Holdfast.Management.Tests.Alerts;
 
-/// <summary>A server on loopback that records requests and gives one fixed response.</summary>
+/// <summary>A server on loopback that records requests and gives one fixed response, with its {url}.</summary>
 internal sealed class HttpReceiver(WebApplication app) : IAsyncDisposable
 {
     public ConcurrentQueue<(string Target, string Body, string Authorization)> Requests { get; } = new();
@@ -28,7 +28,7 @@ internal sealed class HttpReceiver(WebApplication app) : IAsyncDisposable
             http.Response.StatusCode = status;
             if (status is >= 300 and < 400)
                 http.Response.Headers.Location = "/elsewhere";
-            await http.Response.WriteAsync(response);
+            await http.Response.WriteAsync(response.Replace("{url}", receiver.Url));
         });
         await app.StartAsync();
         return receiver;

@@ -123,6 +123,16 @@ public sealed class ConfigurationApplyTests(DevService dev) : IClassFixture<DevS
     }
 
     [Fact]
+    public async Task A_policy_with_a_mask_is_refused()
+    {
+        const string Item = "{ machines: '*', command: 'dump --password ***masked***', file: dump }";
+        var file = _folder.Write("p.yaml", $"{{ kind: Policy, name: masked, fleet: [{Item}], schedule: every 1h }}");
+
+        Assert.Contains("Enter the real value", await dev.RunAsync(2, ["apply", "-f", file]));
+        await dev.RunAsync(2, ["config", "check", file]);
+    }
+
+    [Fact]
     public async Task An_export_names_the_nodes_whose_settings_it_lacks()
     {
         var node = await NodeOfAsync(dev);

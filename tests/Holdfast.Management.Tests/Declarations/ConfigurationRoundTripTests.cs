@@ -12,6 +12,11 @@ namespace Holdfast.Management.Tests.Declarations;
 [Tier(Tier.Integration), Area(Area.Management), Slow]
 public sealed partial class ConfigurationRoundTripTests : IAsyncLifetime, IDisposable
 {
+    private const string Discovery = """
+        { "issuer": "{url}", "authorization_endpoint": "{url}", "token_endpoint": "{url}", "jwks_uri": "{url}",
+          "keys": [] }
+        """;
+
     private readonly ConfigurationFolder _folder = new();
     private readonly DevService _first = new();
     private readonly DevService _second = new();
@@ -25,11 +30,12 @@ public sealed partial class ConfigurationRoundTripTests : IAsyncLifetime, IDispo
     [Fact]
     public async Task Every_setting_survives_an_export_and_an_apply_to_a_new_cluster()
     {
+        await using var provider = await Alerts.HttpReceiver.StartAsync(response: Discovery);
         var (node, port) = (await NodeOfAsync(_first), TestPorts.Reserve());
         var url = $"http://127.0.0.1:{port}/planted-path";
         _folder.Write("url", url);
         _folder.Write("mirror/.keep");
-        _folder.Write("set-up/objects.yaml", ObjectsYaml(_folder.Path, node, port));
+        _folder.Write("set-up/objects.yaml", ObjectsYaml(_folder.Path, node, port, provider.Url));
         _folder.Write("set-up/more/cluster.yml", ClusterYaml(_folder.Path, node), PolicyYaml("gold", _folder.Path));
         string[] apply = ["apply", "-f", $"{_folder.Path}/set-up", "--create-vault", "office"];
         await _first.RunAsync(0, ["secret", "set", "shop-db"], Password);

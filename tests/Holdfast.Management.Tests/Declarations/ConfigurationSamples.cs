@@ -7,7 +7,7 @@ internal static class ConfigurationSamples
     /// <summary>Gives every key of every kind of object another value than its default.</summary>
     /// <param name="folder">Has the files <c>password</c> and <c>url</c>.</param>
     /// <param name="port">A local port on which nothing listens.</param>
-    public static string ObjectsYaml(string folder, string node, int port) =>
+    public static string ObjectsYaml(string folder, string node, int port, string issuer) =>
         $$"""
             kind: Vault
             name: office
@@ -100,7 +100,7 @@ internal static class ConfigurationSamples
             kind: SignIn
             require-second-factor: true
             sso:
-              issuer: http://127.0.0.1:{{port}}/realm
+              issuer: {{issuer}}
               client-id: holdfast
               console-url: https://holdfast.example.org:7400
               groups: [{ name: Backup Operators, level: operator }]

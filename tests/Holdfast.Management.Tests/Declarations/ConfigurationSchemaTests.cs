@@ -26,7 +26,7 @@ public sealed class ConfigurationSchemaTests
         var examples = Regex.Matches(guide, "^```yaml\n(.*?)^```", RegexOptions.Singleline | RegexOptions.Multiline);
 
         var errors = await ValidateAsync([
-            ObjectsYaml("/srv", "a", 25),
+            ObjectsYaml("/srv", "a", 25, "https://id.example.org"),
             ClusterYaml("/srv", "a"),
             ConfigurationTextTests.EveryPolicyKey + "\n",
             .. examples.Select(example => example.Groups[1].Value),
