@@ -17,9 +17,9 @@ internal static class ConfigurationSamples
             ---
             kind: Vault
             name: remote
-            location: rest:http://127.0.0.1:{{port}}/remote
+            location: s3:http://127.0.0.1:{{port}}/remote
             password-file: {{folder}}/password
-            login: { user: backup, password: { file: {{folder}}/password } }
+            login: { user: backup, password: { file: {{folder}}/password }, region: eu-west-1 }
             ---
             kind: Channel
             name: mail
