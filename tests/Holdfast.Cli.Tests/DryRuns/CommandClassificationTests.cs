@@ -20,7 +20,7 @@ public sealed class CommandClassificationTests
         cluster: status watch
         cluster authority: show
         cluster certificate: show
-        config: check
+        config: check export schema
         console: address
         console second-factor: show
         database: credentials list status
