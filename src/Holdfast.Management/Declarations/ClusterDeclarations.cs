@@ -3,6 +3,7 @@ using Holdfast.Contracts;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Policies;
 using Holdfast.Contracts.Recoveries;
+using Holdfast.Contracts.Syncs;
 
 namespace Holdfast.Management.Declarations;
 
@@ -18,7 +19,8 @@ internal sealed record ClusterDeclarations(
     public static async Task<ClusterDeclarations> ReadAsync(ConfigurationContext context, IDeclarationSchema schema)
     {
         var (roles, temporary) = (new List<(RoleSpec, string)>(), new List<RoleSpec>());
-        var names = (await context.Api.CallAsync(RoleApi.List)).Select(role => role.Name);
+        var syncs = (await context.Api.CallAsync(SyncApi.List)).Syncs.Select(sync => sync.Name);
+        var names = (await context.Api.CallAsync(RoleApi.List)).Select(role => role.Name).Union(syncs);
         foreach (var name in names.Order(StringComparer.Ordinal))
         {
             if (await FindAsync(name, context) is not { Deleting: false } detail)

@@ -41,6 +41,7 @@ public sealed class ConfigurationPruneTests : IAsyncLifetime, IDisposable
         Assert.Equal(full, await ExportAsync(_dev));
         var first = await _dev.RunAsync(0, [.. prune, "--yes"]);
 
+        Assert.Contains("Sync mirror: deleted", first);
         Assert.Contains("User admin is not in the files, but stays", first);
         Assert.Contains("Role management is not in the files, but stays", first);
         Assert.Contains("its recovery sheet has not been saved", first);
