@@ -36,7 +36,12 @@ public abstract class DebianLab : IAsyncLifetime, IDisposable
         Assert.True(await _lab.ReadLineAsync() == "ready", _lab.Errors);
         foreach (var host in Hosts)
             await host.UntilBootedAsync();
+        await PrepareAsync();
+    }
 
+    /// <summary>Forms the cluster.</summary>
+    protected virtual async Task PrepareAsync()
+    {
         await Hosts[0].ShellAsync($"holdfast cluster create office --address {Hosts[0].Address}");
         foreach (var host in Hosts.Skip(1))
         {

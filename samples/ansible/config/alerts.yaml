@@ -1,0 +1,4 @@
+kind: Channel
+name: ops
+webhook:
+  url: { file: ops.url }
