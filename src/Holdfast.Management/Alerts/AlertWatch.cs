@@ -2,6 +2,7 @@ using System.Text.Json;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Roles;
 using Holdfast.Contracts;
+using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Keys;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Policies;
@@ -171,8 +172,10 @@ internal sealed partial class AlertWatch(AgentLink agent, AlertService alerts, C
             var spec = specs.GetValueOrDefault(job.Name);
             var policy = spec is null ? null : PolicyPlan.PolicyOf(spec);
             details.Add(await agent.CallAsync(JobApi.Get.At(job.Name), cancellationToken));
+            var restore = job.RemoveAt is not null && spec?.Resources is [var resource]
+                ? JobKinds.OptionsOf(job.Name, resource) as RestoreJob : null;
             facts.Add(new JobFacts(job.Name, policy, spec is null ? null : PolicyPlan.ThingOf(spec), policies.All.FirstOrDefault(known => known.Name == policy)?.AlertChannels ?? [], details[^1].Runs,
-                job.DisplayName, IsStopped: spec?.Desired == DesiredState.Offline));
+                job.DisplayName, IsStopped: spec?.Desired == DesiredState.Offline, restore));
         }
 
         Jobs = details;

@@ -3,6 +3,7 @@ using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Reports;
 using Holdfast.Contracts.Vaults;
+using Holdfast.Management.Alerts;
 using Holdfast.Management.Fleet;
 using Holdfast.Management.Vaults;
 using Microsoft.Extensions.Logging;
@@ -15,6 +16,7 @@ internal sealed partial class CapacityWatch(
     VaultWatch probes,
     FleetWatch fleet,
     CapacityHistory history,
+    AlertService alerts,
     TimeProvider time,
     ILogger<CapacityWatch> logger
 )
@@ -58,6 +60,12 @@ internal sealed partial class CapacityWatch(
                 await MeasureAsync(due, cancellationToken);
             MeasureFleet();
             await SaveAsync(cancellationToken);
+            if (fleet.Latest is null)
+                continue; // The alerts about the fleet would close.
+
+            var open = alerts.State.Alerts.Values.Where(one => one is { Holds: true, Source: CapacitySignals.Source });
+            var signals = CapacitySignals.Of(Latest, [.. open.Select(alert => alert.Signal)], _rates.ContainsKey);
+            await alerts.TellAsync(new AlertInput.Observed(CapacitySignals.Source, signals), cancellationToken);
         }
     }
 

@@ -6,8 +6,8 @@ namespace Holdfast.Management.Capacity;
 /// <summary>The fleet server's disk and each machine's quota, as vaults. No registered vault can have their names.</summary>
 internal static class FleetCapacity
 {
-    private const string Server = "fleet server";
-    private const string MachinePrefix = "fleet:";
+    public const string Server = "fleet server";
+    public const string MachinePrefix = "fleet:";
 
     public static bool IsMachine(VaultCapacity vault) => vault.Name.StartsWith(MachinePrefix, StringComparison.Ordinal);
 

@@ -122,7 +122,8 @@ internal sealed class ServiceParts : IAsyncDisposable
 
         // Vault capacity and reports.
         var sizes = new CapacityHistory(_repository.Samples, time);
-        _capacity = new CapacityWatch(vaults, probes, fleetWatch, sizes, time, loggers.CreateLogger<CapacityWatch>());
+        _capacity = new CapacityWatch(vaults, probes, fleetWatch, sizes, _alerts, time,
+            loggers.CreateLogger<CapacityWatch>());
         var reportBuilder = new ReportBuilder(
             cluster, agent, _repository.Operations, () => _follower.Status is { } status ? history.Report(status) : null,
             coverage, fleetWatch, new FleetRunReader(agent), _capacity, sizes, settings, time);

@@ -14,16 +14,20 @@ public static class JobSignals
     public const string Source = "jobs";
 
     /// <summary>Jobs whose last run failed or was missed. What was skipped or merged says nothing about either.</summary>
-    public static ImmutableArray<AlertSignal> Of(IEnumerable<JobFacts> jobs)
+    public static ImmutableArray<AlertSignal> Of(IReadOnlyList<JobFacts> jobs)
     {
         var signals = ImmutableArray.CreateBuilder<AlertSignal>();
-        foreach (var job in jobs)
+        var restores = jobs.Where(job => job.OneTimeRestore is not null).ToList();
+        foreach (var job in jobs.Where(job => !RepeatedRestores.IsRepeated(job, restores)))
         {
             var name = DisplayNames.InSentence(job.Name, job.DisplayName);
             if (job.Runs.FirstOrDefault(run => run.State is JobState.Completed or JobState.Failed) is { State: JobState.Failed } failed)
             {
                 signals.Add(Signal(job, AlertTrigger.JobFailed, $"Job {name} failed{(failed.Node is { } node ? $" on {node}" : "")}.", failed.Reason,
-                    $"Check 'holdfast job show {job.Name}' and the job's log, fix the cause, then run 'holdfast job run {job.Name}'."));
+                    job.OneTimeRestore is not null
+                        ? $"Fix the cause and restore again. To give up instead, run 'holdfast role delete {job.Name}'."
+                        : $"Check 'holdfast job show {job.Name}' and the job's log, fix the cause, "
+                            + $"then run 'holdfast job run {job.Name}'."));
             }
 
             // Raised as a job failure, so that rule sets that are already saved report it too.
@@ -100,4 +104,4 @@ public static class JobSignals
 /// <param name="Channels">The channels that its policy names.</param>
 /// <param name="Runs">Its runs, newest first.</param>
 public sealed record JobFacts(string Name, string? Policy, string? Thing, ImmutableArray<string> Channels, IReadOnlyList<RunInfo> Runs,
-    string? DisplayName = null, bool IsStopped = false);
+    string? DisplayName = null, bool IsStopped = false, RestoreJob? OneTimeRestore = null);
