@@ -83,6 +83,20 @@ internal sealed partial class EventJournal : IAsyncDisposable
         }
     }
 
+    /// <summary>Waits until a position is not the end of this journal, or until a limit has passed.</summary>
+    public async Task WaitAsync(JournalPosition after, TimeSpan limit, CancellationToken cancellationToken)
+    {
+        Task progress;
+        lock (_gate)
+        {
+            if (_before is not { } before || after != before with { Number = before.Number + _written }) return;
+            progress = _progress.Task;
+        }
+
+        await progress.WaitAsync(limit, _time, cancellationToken)
+            .ConfigureAwait(ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);
+    }
+
     /// <summary>What was recorded after a position, oldest first; all that is left when the position is of another journal, or null. It survives a power cut from then on.</summary>
     /// <exception cref="HoldfastException">Code <c>journal.unreadable</c>.</exception>
     public async Task<JournalPage> ReadAsync(JournalPosition? after, int limit, CancellationToken cancellationToken)

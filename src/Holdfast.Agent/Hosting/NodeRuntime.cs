@@ -69,7 +69,7 @@ internal sealed class NodeRuntime : IAsyncDisposable
         var jobs = new JobFeature(node, operations, vaults, logs, peers, rehearsals.Freezes.BeginBackupAsync);
         _roles = new RoleFeature(node, leases, planning, operations, membership, jobs, rehearsals, vaults, secrets, peers);
         var fencing = new FencingFeature(node, leases, planning, operations, membership);
-        var status = new StatusFeature(node, etcd, leases, failsafe, planning, operations, logs, peers);
+        var status = new StatusFeature(node, etcd, leases, failsafe, planning, operations, jobs, logs, peers);
         var management = new ManagementFeature(node, membership.Secrets);
         var doctor = new DoctorFeature(node, leases, failsafe, planning, operations, membership, fencing, status, management, peers);
         _recovery = new QuorumRecoveryFeature(node, etcd, leases, membership, endAgent);

@@ -32,9 +32,11 @@ internal sealed class JobOperations(LocalNode local, ClusterOperations operation
     private readonly JobRegistry _jobs = new(local.RetryingRegistry);
 
     /// <summary>Every job, except the sessions of syncs.</summary>
-    public IReadOnlyList<JobInfo> List()
+    public IReadOnlyList<JobInfo> List() => List(operations.Situation().View);
+
+    /// <inheritdoc cref="List()"/>
+    public IReadOnlyList<JobInfo> List(ClusterView view)
     {
-        var view = operations.Situation().View;
         return [.. view.Roles.Values.Where(role => role.Value.Sync is null).Select(role => JobReading.Find(role.Value) is var (job, resource) ? Describe(view, job, resource) : null).OfType<JobInfo>()];
     }
 

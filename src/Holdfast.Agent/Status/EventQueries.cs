@@ -28,10 +28,16 @@ internal sealed class EventQueries(EventJournal journal, PeerClient? peers)
             var page =
                 http.Query("node") is { } name && new NodeName(name) is var node && node != self
                     ? await ReadRemoteAsync(http, operations.FindNode(node).Value)
-                    : await ReadAsync(http);
+                    : await ReadAsync(http, Waits(http, "wait"));
             return page with { Entries = [.. page.Entries.Select(item => Redact(http, item))] };
         });
-        routes.Always.MapPeer("GET /v1/peer/journal", () => ApiJson.Default.JournalPage, ReadAsync);
+
+        // Not "wait": an older agent forwards that unread, and would take the waiting node for unreachable.
+        routes.Always.MapPeer(
+            "GET /v1/peer/journal",
+            () => ApiJson.Default.JournalPage,
+            http => ReadAsync(http, Waits(http, "hold"))
+        );
         routes.Always.MapPeer(
             "GET /v1/peer/events",
             () => ApiJson.Default.IReadOnlyListClusterEvent,
@@ -73,7 +79,9 @@ internal sealed class EventQueries(EventJournal journal, PeerClient? peers)
             && (node is null || item.Node == node);
     }
 
-    private Task<JournalPage> ReadAsync(HttpContext http)
+    private static bool Waits(HttpContext http, string parameter) => Booleans.Parse(http.Query(parameter)) is true;
+
+    private async Task<JournalPage> ReadAsync(HttpContext http, bool waits)
     {
         var text = http.Query("after");
         var after = JournalPosition.TryParse(text);
@@ -84,16 +92,18 @@ internal sealed class EventQueries(EventJournal journal, PeerClient? peers)
                 $"after: '{text}' is not a journal position (ID.NUMBER).",
                 "Omit it to read from the beginning."
             );
-        return journal.ReadAsync(after, http.Limit(500, 1000), http.RequestAborted);
+        if (waits && after is not null)
+            await journal.WaitAsync(after, EventApi.LongestWait, http.RequestAborted);
+        return await journal.ReadAsync(after, http.Limit(500, 1000), http.RequestAborted);
     }
 
     private async Task<JournalPage> ReadRemoteAsync(HttpContext http, NodeRecord node) =>
         peers is not null
         && await peers.TryAskAsync(
             node,
-            $"v1/peer/journal{http.Request.QueryString}",
+            $"v1/peer/journal{http.Request.QueryString}{(Waits(http, "wait") ? "&hold=true" : "")}",
             ApiJson.Default.JournalPage,
-            PeerLimit,
+            Waits(http, "wait") ? PeerLimit + EventApi.LongestWait : PeerLimit,
             http.RequestAborted
         )
             is { } page

@@ -19,6 +19,8 @@ internal sealed class RoleQueries(ClusterOperations operations, StatusReport rep
         routes.Map(RoleApi.Get, http => DetailAsync(http.Role(), Caller.Of(http), http.RequestAborted));
         routes.Map(RoleApi.Explain, http => ExplainAsync(http.Role(), http.RequestAborted));
         routes.Map(RoleApi.ListStandbys, http => Standbys(http.Role()));
+        routes.Map(FeedApi.ListDeclarations, http => Declarations(Caller.Of(http)));
+        routes.Map(FeedApi.ListSuccessors, _ => Successors());
     }
 
     private IReadOnlyList<RoleSummary> Roles()
@@ -79,13 +81,47 @@ internal sealed class RoleQueries(ClusterOperations operations, StatusReport rep
     {
         var (view, seen) = operations.Situation();
         _ = report.Role(view, seen, role);
+        return StandbysOf(view, seen, role, () => WhatIf.NextOwner(view, seen, role));
+    }
+
+    private IReadOnlyList<RoleDeclaration> Declarations(Caller caller) =>
+        [
+            .. from role in operations.Situation().View.Roles.Values
+            where role.Value.Sync is null
+            select new RoleDeclaration(role.Value.Name.Value, caller.Show(role.Value)),
+        ];
+
+    private IReadOnlyList<RoleSuccessor> Successors()
+    {
+        var (view, seen) = operations.Situation();
+        var nextOwnerOf = WhatIf.NextOwners(view, seen);
+        return
+        [
+            .. from role in view.Roles.Values
+            where role.Value is { Sync: null, Mode: not RoleMode.Everywhere }
+            let name = role.Value.Name
+            let next = nextOwnerOf(name)
+            where next is not null
+            from standby in StandbysOf(view, seen, name, () => next)
+            where standby.WouldWin
+            select new RoleSuccessor(name.Value, standby),
+        ];
+    }
+
+    private static IReadOnlyList<Standby> StandbysOf(
+        ClusterView view,
+        Observations seen,
+        RoleName role,
+        Func<NodeName?> findNext
+    )
+    {
         if (view.Roles[role].Value.Mode == RoleMode.Everywhere)
             return []; // It runs on the others already.
         var owner =
             view.Placements.TryGetValue(role, out var placement) && !placement.Value.IsFree
                 ? placement.Value.Owner
                 : null;
-        var next = WhatIf.NextOwner(view, seen, role);
+        var next = findNext();
         return
         [
             .. Planner

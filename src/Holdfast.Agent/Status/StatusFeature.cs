@@ -1,5 +1,4 @@
-using System.Runtime.CompilerServices;
-using System.Text.Json;
+using Holdfast.Agent.Access;
 using Holdfast.Agent.Etcd;
 using Holdfast.Agent.Failsafe;
 using Holdfast.Agent.Features;
@@ -10,9 +9,10 @@ using Holdfast.Agent.LogQueries;
 using Holdfast.Agent.Operations;
 using Holdfast.Agent.Peers;
 using Holdfast.Agent.Planning;
+using Holdfast.Agent.Scheduling;
 using Holdfast.Cluster.Nodes;
-using Holdfast.Contracts.Client;
 using Holdfast.Contracts.Nodes;
+using Microsoft.AspNetCore.Http;
 using static Holdfast.Hosting.NodeApi;
 
 namespace Holdfast.Agent.Status;
@@ -25,6 +25,7 @@ internal sealed class StatusFeature(
     FailsafeFeature failsafe,
     PlanningFeature planning,
     OperationsFeature operations,
+    JobFeature jobs,
     LogFeature logs,
     PeerFeature peers
 ) : IAgentFeature, IDisposable
@@ -55,8 +56,16 @@ internal sealed class StatusFeature(
             return status with { Roles = await logs.Failures.AddAsync(status.Roles, http) };
         });
         routes.MapRaw(ClusterApi.Watch, http =>
-            StreamAsync(http, ApiJson.Default.ClusterStatus, WatchAsync(http.RequestAborted))
-        );
+        {
+            var changes = WatchAsync(http).Where(one => one.Status is not null).Select(one => one.Status!);
+            return StreamAsync(http, ApiJson.Default.ClusterStatus, changes);
+        });
+        routes.MapRaw(FeedApi.Follow, http =>
+        {
+            var writer = new FeedWriter(operations.Cluster, jobs.Operations, Caller.Of(http), node.Time);
+            var updates = WatchAsync(http).Select(one => writer.Next(Describe(), one.Status, one.News));
+            return StreamAsync(http, ApiJson.Default.FeedUpdate, updates);
+        });
         routes.Map(NodesApi.List, async http => (await ClusterAsync(TimeSpan.Zero, http.RequestAborted)).Nodes);
         routes.Map(AgentApi.ListSharedVolumes, _ => ListSharedVolumes());
         new RoleQueries(operations.Cluster, Report, logs.Failures).Map(routes);
@@ -132,34 +141,22 @@ internal sealed class StatusFeature(
             };
     }
 
-    private async IAsyncEnumerable<ClusterStatus> WatchAsync(
-        [EnumeratorCancellation] CancellationToken cancellationToken
-    )
-    {
-        string? last = null;
-        while (true)
-        {
-            node.Condition.RequireAvailable(leases.Keeper.Holds);
-            var (state, begun) = (node.Feed.Current, node.Time.GetTimestamp());
-            var status = await ClusterAsync(TimeSpan.Zero, cancellationToken);
-
-            // Renewals change the revision several times a second; only what a user would see counts as a change.
-            var shown = JsonSerializer.Serialize(
-                status with
-                {
-                    Revision = 0,
-                    Nodes = [.. status.Nodes.Select(n => n with { LeaseAgeMs = null })],
-                },
-                ApiJson.Default.ClusterStatus
-            );
-
-            // A report on thousands of roles is slow, and with hundreds of nodes there is always a renewal.
-            var rest = PollPace.After(node.Time.GetElapsedTime(begun), TimeSpan.Zero, longest: TimeSpan.FromSeconds(1));
-            if (shown != last)
-                yield return status;
-            last = shown;
-            await Task.Delay(rest, node.Time, cancellationToken);
-            await node.Feed.WaitForNewsAsync(state, TimeSpan.FromMilliseconds(500), cancellationToken);
-        }
-    }
+    private IAsyncEnumerable<(ClusterStatus? Status, long News)> WatchAsync(HttpContext http) =>
+        new StatusWatch(
+            node.Feed,
+            cancellationToken =>
+            {
+                node.Condition.RequireAvailable(leases.Keeper.Holds);
+                return ClusterAsync(TimeSpan.Zero, cancellationToken);
+            },
+            () =>
+                (
+                    node.Feed.Trouble,
+                    failsafe.LeaseMode.Mode,
+                    leases.Keeper.Holds,
+                    planning.Planner.Waiting.Count,
+                    Report.CountLostLeases()
+                ),
+            node.Time
+        ).FollowAsync(http.RequestAborted);
 }

@@ -130,6 +130,15 @@ internal sealed partial class StatusReport(
         ];
     }
 
+    /// <summary>How many leases have ended or run out. The latter takes no commit.</summary>
+    public int CountLostLeases() =>
+        planner.Situation() is var (view, seen)
+            ? view.Leases.Count(lease =>
+                seen.Leases.TryGetValue(lease.Key, out var sighting)
+                && StateOf(lease.Value.Value, seen.Now.ObservedSince(sighting.FirstSeen), answers: false) == "down"
+            )
+            : 0;
+
     /// <summary>The roles, except syncs.</summary>
     public IReadOnlyList<RoleSummary> Roles(ClusterView view, Observations seen) =>
         Roles(view, seen, Databases(view, seen));

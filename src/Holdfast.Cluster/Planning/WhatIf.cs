@@ -49,7 +49,18 @@ public static class WhatIf
     /// Returns which node would own a role next if its present owner ended now, and that were known where it must be; null when nobody
     /// would. For a role without an owner it is the best candidate.
     /// </summary>
-    public static NodeName? NextOwner(ClusterView view, Observations seen, RoleName role)
+    public static NodeName? NextOwner(ClusterView view, Observations seen, RoleName role) =>
+        NextOwner(view, seen, role, []);
+
+    /// <summary>Returns the same for any role. The loss of each node is planned only once.</summary>
+    public static Func<RoleName, NodeName?> NextOwners(ClusterView view, Observations seen)
+    {
+        Dictionary<NodeName, ClusterView> losses = [];
+        return role => NextOwner(view, seen, role, losses);
+    }
+
+    private static NodeName? NextOwner(
+        ClusterView view, Observations seen, RoleName role, Dictionary<NodeName, ClusterView> losses)
     {
         if (!view.Placements.TryGetValue(role, out var now) || now.Value is not { IsFree: false, Owner: { } owner })
         {
@@ -57,8 +68,10 @@ public static class WhatIf
         }
 
         if (!StoreQuorum.Of(view, owner).Holds) return null;
+        if (!losses.TryGetValue(owner, out var after))
+            losses[owner] = after = AtRest(Without(view, [owner], confirmed: true), AllHeard(view, seen)).View;
         // Who takes it first; where spreading the load brings it later is another question.
-        return AtRest(Without(view, [owner], confirmed: true), AllHeard(view, seen)).View.Placements[role].Value.History
+        return after.Placements[role].Value.History
             .LastOrDefault(decision => decision.Epoch > now.Value.Epoch && decision.Phase == PlacementPhase.Assigned)?.Owner;
     }
 

@@ -5,6 +5,9 @@ public static class EventApi
 {
     private static readonly ApiGroup Group = new(ApiArea.History, ApiServers.Node);
 
+    /// <summary>Gets how long <see cref="ReadJournal"/> waits for an entry.</summary>
+    public static TimeSpan LongestWait => TimeSpan.FromSeconds(20);
+
     public static Contract<IReadOnlyList<ClusterEvent>> List =>
         new(Group, "/events", "Lists recent events from all nodes.")
         {
@@ -25,6 +28,7 @@ public static class EventApi
                 ("node", "The node. Default: this one."),
                 ("after", "The position to continue from."),
                 ("limit", "Number of entries, up to 1000."),
+                ("wait", "Set to true to wait up to 20 seconds for an entry after that position."),
             ],
         };
 

@@ -17,6 +17,7 @@ public sealed partial class AlertService(IAlertStore store, IAlertSender sender,
     private const int MostOfAChannel = 2; // A server that does not answer must not keep the others' messages waiting.
     private const int MostInOneSave = 256;
     private static readonly TimeSpan TickPause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan QuietPause = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan SavePatience = TimeSpan.FromSeconds(5);
 
     private readonly Channel<Told> _inputs = Channel.CreateBounded<Told>(new BoundedChannelOptions(4096) { SingleReader = true });
@@ -75,7 +76,9 @@ public sealed partial class AlertService(IAlertStore store, IAlertSender sender,
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         using var stopping = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var ticking = TickAsync(stopping.Token);
+        // A queue that is full is going to be worked on, and needs no tick.
+        await using var ticks = time.CreateTimer(
+            _ => _inputs.Writer.TryWrite(new Told(new AlertInput.Tick(), new())), null, TimeSpan.Zero, TickPause);
         try
         {
             _state = _lastSave = await RetryAsync(store.LoadAsync, stopping.Token);
@@ -83,6 +86,7 @@ public sealed partial class AlertService(IAlertStore store, IAlertSender sender,
             {
                 await StepAsync(stopping.Token);
                 SendDue(stopping.Token);
+                ticks.Change(IsQuiet() ? QuietPause : TickPause, TickPause);
             }
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
@@ -93,7 +97,7 @@ public sealed partial class AlertService(IAlertStore store, IAlertSender sender,
         {
             _inputs.Writer.TryComplete();
             await stopping.CancelAsync();
-            await Task.WhenAll([ticking, .. _sending.Values.Select(sending => sending.Work)]);
+            await Task.WhenAll(_sending.Values.Select(sending => sending.Work));
             await Task.WhenAny(_saving);
             while (_inputs.Reader.TryRead(out var left)) left.Answer.TrySetException(NotOwner());
         }
@@ -207,22 +211,11 @@ public sealed partial class AlertService(IAlertStore store, IAlertSender sender,
         }
     }
 
-    private async Task TickAsync(CancellationToken cancellationToken)
-    {
-        using var timer = new PeriodicTimer(TickPause, time);
-        try
-        {
-            do
-            {
-                // A queue that is full is going to be worked on, and needs no tick.
-                _inputs.Writer.TryWrite(new Told(new AlertInput.Tick(), new()));
-            }
-            while (await timer.WaitForNextTickAsync(cancellationToken));
-        }
-        catch (OperationCanceledException)
-        {
-        }
-    }
+    /// <summary>Whether nothing is to be sent or saved, and time alone changes nothing for a while.</summary>
+    private bool IsQuiet() =>
+        _state.Outbox.IsEmpty && _saving.IsCompletedSuccessfully && ReferenceEquals(_state, _lastSave)
+        && ReferenceEquals(
+            _state, AlertEngine.Step(_state, new AlertInput.Tick(), settings(), time.GetUtcNow() + QuietPause).State);
 
     private async Task<T> RetryAsync<T>(Func<CancellationToken, Task<T>> act, CancellationToken cancellationToken)
     {

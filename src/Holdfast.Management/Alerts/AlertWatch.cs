@@ -1,13 +1,16 @@
+using System.Collections.Immutable;
 using System.Text.Json;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Roles;
 using Holdfast.Contracts;
+using Holdfast.Contracts.Alerts;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Keys;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Policies;
 using Holdfast.Management.Alerts.Sources;
 using Holdfast.Management.Compliance;
+using Holdfast.Management.Feed;
 using Holdfast.Management.History;
 using Holdfast.Management.Hosting;
 using Holdfast.Management.Link;
@@ -18,15 +21,15 @@ using Microsoft.Extensions.Logging;
 
 namespace Holdfast.Management.Alerts;
 
-/// <summary>Looks at the cluster, the jobs, the report and the service itself every few seconds, and tells the alert service what it sees.</summary>
+/// <summary>Observes the cluster, the jobs, the report and the service itself for the alert service.</summary>
 internal sealed partial class AlertWatch(AgentLink agent, AlertService alerts, ClusterFollower follower, ComplianceWatch compliance, PolicyDesk policies, MachineWatch machines, CertificateWatch certificates, RepositoryDatabase repository, HistoryKeeper history, Vaults.VaultDesk vaults, Vaults.VaultWatch probes, Recoveries.FormatGuard format, TimeProvider time, ILogger<AlertWatch> logger)
 {
-    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
+    public static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan LongInterval = TimeSpan.FromSeconds(30);
     private readonly RecoveringRoles _recovering = new();
     private readonly DownRoles _down = new();
     private readonly InvalidPolicies _invalid = new();
-    private long? _looked;
+    private (FeedView View, long Changed, long Asked, TimeSpan Slowest, IReadOnlyList<FailureOutlook> All)? _failures;
     private long? _evaluated;
 
     // Roles that only one node may own: they lose nothing when nobody else could take them.
@@ -38,45 +41,14 @@ internal sealed partial class AlertWatch(AgentLink agent, AlertService alerts, C
     /// <summary>Gets whether the cluster has quorum and the alert rules were evaluated lately.</summary>
     public bool IsWatching => follower.Status is { Store: not "no-quorum" } && _evaluated is { } at && time.GetElapsedTime(at) < LongInterval * 2;
 
-    /// <summary>Gets the jobs that have run, as last read.</summary>
-    public IReadOnlyList<JobDetail> Jobs { get; private set; } = [];
-
-    /// <summary>Looks until cancelled.</summary>
-    public async Task RunAsync(CancellationToken cancellationToken)
+    /// <summary>Observes nodes, roles, vaults and the history.</summary>
+    public Task<TimeSpan> ObserveClusterAsync(CancellationToken cancellationToken) => TryAsync(async view =>
     {
-        while (true)
-        {
-            try
-            {
-                await LookAsync(cancellationToken);
-            }
-            catch (HoldfastException notNow) when (notNow.Kind != ErrorKind.Conflict)
-            {
-                Log.NotLooked(logger, notNow.Message);
-            }
-
-            await Task.Delay(Interval, time, cancellationToken);
-        }
-    }
-
-    private async Task LookAsync(CancellationToken cancellationToken)
-    {
-        if (follower.Status is not { } cluster) return;
-        // What takes a question for each role or machine is asked more seldom.
-        var now = time.GetUtcNow();
-        if (cluster.Store != "no-quorum" && (_looked is not { } looked || time.GetElapsedTime(looked) >= LongInterval))
-        {
-            var roles = await policies.RolesAsync(cancellationToken);
-            _bound = cluster.Nodes.Count == 1 ? [.. cluster.Roles.Select(role => role.Name)] : BoundRoles.Of(roles);
-            await TellAsync(JobSignals.Source, JobSignals.Of(await JobsAsync(roles, cancellationToken)), cancellationToken);
-            await TellOfNodesAsync([.. cluster.Nodes.Select(node => node.Name).Order(StringComparer.Ordinal)], now, cancellationToken);
-            await ObservePoliciesAsync(cancellationToken);
-            await ObserveUnconfirmedAsync(roles, cancellationToken);
-            _looked = time.GetTimestamp();
-            await TellOfConsoleAsync(now, cancellationToken);
-        }
-
-        var failures = await agent.CallAsync(ClusterApi.ListFailures.With("pairs", false), cancellationToken);
+        var cluster = view.Status;
+        if (cluster.Store != "no-quorum")
+            _bound = cluster.Nodes.Count == 1
+                ? [.. cluster.Roles.Select(role => role.Name)] : BoundRoles.Of(view.Roles.Specs);
+        var (failures, isCertain) = await ReadFailuresAsync(view, cancellationToken);
         var recovering = _recovering.Observe(cluster, alerts.State.Alerts.Values, time.GetElapsedTime(0));
         var signals = ClusterSignals.Of(cluster, failures, IsBound)
             .AddRange(_down.Observe(cluster, time.GetElapsedTime(0))).AddRange(recovering);
@@ -84,26 +56,95 @@ internal sealed partial class AlertWatch(AgentLink agent, AlertService alerts, C
         var guests = VmSignals.Of(cluster.Roles, hasOwnTriggers: true);
         if (!guests.IsEmpty && !await format.IsReachedAsync(cancellationToken, VmSignals.SinceFormat)) guests = VmSignals.Of(cluster.Roles, hasOwnTriggers: false);
         await TellAsync(VmSignals.Source, guests, cancellationToken);
-        var all = policies.All;
-        if (compliance.HasReported)
-        {
-            var items = compliance.Things;
-            var broken = ComplianceSignals.Of(
-                items, compliance.Unjudged, alerts.State.Alerts.Values,
-                name => all.FirstOrDefault(policy => policy.Name == name)?.AlertChannels ?? [], now);
-            var observed = new AlertInput.Observed(ComplianceSignals.Source, broken)
-            {
-                OutcomeOf = signal => ComplianceSignals.OutcomeOf(signal, items),
-            };
-            await alerts.TellAsync(observed, cancellationToken);
-        }
-
         await TellAsync(ServiceSignals.Source, ServiceSignals.OfDatabase(repository.State.IsUp ? null : repository.State.Reason), cancellationToken);
         await TellAsync(VaultSignals.Source, VaultSignals.Of(vaults.All), cancellationToken);
         await TellAsync(VaultSignals.ProbeSource, VaultSignals.OfProbes(vaults.All, probes.StatusOf, alerts.State.Alerts.Values, probes.HasOwnTrigger), cancellationToken);
         if (history.Report(cluster) is { Available: true } stored)
             await TellAsync(HistorySignals.Source, HistorySignals.Of(stored), cancellationToken);
         _evaluated = time.GetTimestamp();
+        return !isCertain || _down.IsWaiting || recovering.Count > 0 ? Interval : LongInterval;
+    });
+
+    /// <summary>Observes the runs of jobs, the validity of policies, disks and certificates.</summary>
+    public Task<TimeSpan> ObserveJobsAsync(CancellationToken cancellationToken) => TryAsync(async view =>
+    {
+        if (view.Status.Store == "no-quorum") return LongInterval;
+        var now = time.GetUtcNow();
+        await TellAsync(JobSignals.Source, JobSignals.Of(JobsOf(view)), cancellationToken);
+        List<string> nodes = [.. view.Status.Nodes.Select(node => node.Name).Order(StringComparer.Ordinal)];
+        await TellOfNodesAsync(nodes, now, cancellationToken);
+        await ObservePoliciesAsync(cancellationToken);
+        await TellOfConsoleAsync(now, cancellationToken);
+        return LongInterval;
+    });
+
+    /// <summary>Observes whether the jobs of policies have the settings of their vaults.</summary>
+    public Task<TimeSpan> ObserveUnconfirmedAsync(CancellationToken cancellationToken) => TryAsync(async view =>
+    {
+        if (view.Status.Store == "no-quorum") return LongInterval;
+        // Asking for the format here also lets the alerts know of a finished upgrade.
+        var canUpdate = await format.IsReachedAsync(cancellationToken, PolicyJobKeys.SinceFormat);
+        var roles = view.Roles.Specs;
+        var changes = policies.All.Select(one => (one, JobReconciliation.Of(policies.Compile(one), roles, canUpdate)));
+        await TellAsync(MisdirectedJobs.Source, MisdirectedJobs.Of(changes), cancellationToken);
+        return canUpdate ? Rule.Refresh : LongInterval;
+    });
+
+    /// <summary>Observes the objectives of items, and returns for how long time alone changes no alert.</summary>
+    /// <remarks>Restore points go on ageing while the view is outdated, so this does not need it.</remarks>
+    public async Task<TimeSpan> ObserveObjectivesAsync(
+        ImmutableArray<AlertRule> rules, CancellationToken cancellationToken)
+    {
+        if (!compliance.HasReported) return Interval;
+        var (now, all) = (time.GetUtcNow(), policies.All);
+        var items = compliance.ThingsAt(now);
+        var broken = SignalsOf(items, now);
+        var observed = new AlertInput.Observed(ComplianceSignals.Source, broken)
+        {
+            OutcomeOf = signal => ComplianceSignals.OutcomeOf(signal, items),
+        };
+        await alerts.TellAsync(observed, cancellationToken);
+        return AlertDeadline.Pause(
+            broken, pause => SignalsOf(compliance.ThingsAt(now + pause), now + pause), rules, Interval);
+
+        ImmutableArray<AlertSignal> SignalsOf(ImmutableArray<ThingCompliance> things, DateTimeOffset at) =>
+            ComplianceSignals.Of(
+                things, compliance.Unjudged, alerts.State.Alerts.Values,
+                name => all.FirstOrDefault(policy => policy.Name == name)?.AlertChannels ?? [], at);
+    }
+
+    // An outdated view closes no alert, and the heartbeat stops without an evaluation.
+    private async Task<TimeSpan> TryAsync(Func<FeedView, Task<TimeSpan>> observeAsync)
+    {
+        try
+        {
+            if (follower.View is not null) return await observeAsync(follower.RequireCurrent());
+        }
+        catch (HoldfastException notNow) when (notNow.Kind != ErrorKind.Conflict)
+        {
+            Log.NotLooked(logger, notNow.Message);
+        }
+
+        return Interval;
+    }
+
+    // The agent reuses an answer for ten times as long as it took, so one that follows a change may be from before it.
+    private async Task<(IReadOnlyList<FailureOutlook> All, bool IsCertain)> ReadFailuresAsync(
+        FeedView view, CancellationToken cancellationToken)
+    {
+        var now = time.GetTimestamp();
+        var last = _failures is { } known && known.View == view ? known
+            : (view, now, now, _failures?.Slowest ?? default, []);
+        if (!IsCertain() || time.GetElapsedTime(last.Asked) >= Rule.Refresh)
+        {
+            var all = await agent.CallAsync(ClusterApi.ListFailures.With("pairs", false), cancellationToken);
+            var took = time.GetElapsedTime(now);
+            _failures = last = (view, last.Changed, now, took > last.Slowest ? took : last.Slowest, all);
+        }
+
+        return (last.All, IsCertain());
+
+        bool IsCertain() => time.GetElapsedTime(last.Changed, last.Asked) > last.Slowest * 11;
     }
 
     private Task ObservePoliciesAsync(CancellationToken cancellationToken)
@@ -112,14 +153,6 @@ internal sealed partial class AlertWatch(AgentLink agent, AlertService alerts, C
         var open = alerts.State.Alerts.Values.Where(alert => alert is { Holds: true, Source: InvalidPolicies.Source });
         var signals = _invalid.Observe(problems, [.. open.Select(one => one.Signal.Subject)], time.GetElapsedTime(0));
         return TellAsync(InvalidPolicies.Source, signals, cancellationToken);
-    }
-
-    private async Task ObserveUnconfirmedAsync(IReadOnlyList<RoleSpec> roles, CancellationToken cancellationToken)
-    {
-        // Asking for the format here also lets the alerts know of a finished upgrade.
-        var canUpdate = await format.IsReachedAsync(cancellationToken, PolicyJobKeys.SinceFormat);
-        var changes = policies.All.Select(one => (one, JobReconciliation.Of(policies.Compile(one), roles, canUpdate)));
-        await TellAsync(MisdirectedJobs.Source, MisdirectedJobs.Of(changes), cancellationToken);
     }
 
     private async Task TellOfNodesAsync(List<string> nodes, DateTimeOffset now, CancellationToken cancellationToken)
@@ -151,7 +184,7 @@ internal sealed partial class AlertWatch(AgentLink agent, AlertService alerts, C
         }
     }
 
-    private Task TellAsync(string source, System.Collections.Immutable.ImmutableArray<AlertSignal> signals, CancellationToken cancellationToken) =>
+    private Task TellAsync(string source, ImmutableArray<AlertSignal> signals, CancellationToken cancellationToken) =>
         alerts.TellAsync(new AlertInput.Observed(source, signals), cancellationToken);
 
     private static IEnumerable<DiskFacts> DisksOf(MachineSight sight) =>
@@ -161,24 +194,22 @@ internal sealed partial class AlertWatch(AgentLink agent, AlertService alerts, C
 
     private static IEnumerable<JsonElement> Volumes(MachineSight sight) => sight.Local is { ValueKind: JsonValueKind.Array } local ? local.EnumerateArray() : [];
 
-    private async Task<IReadOnlyList<JobFacts>> JobsAsync(IReadOnlyList<RoleSpec> roles, CancellationToken cancellationToken)
+    private List<JobFacts> JobsOf(FeedView view)
     {
         List<JobFacts> facts = [];
-        List<JobDetail> details = [];
-        var specs = roles.ToDictionary(spec => spec.Name.Value, StringComparer.Ordinal);
-        foreach (var job in await agent.CallAsync(JobApi.List, cancellationToken))
+        var specs = view.Roles.Specs.ToDictionary(spec => spec.Name.Value, StringComparer.Ordinal);
+        foreach (var (job, runs) in view.Jobs.Values)
         {
-            if (job is { Last: null, Present: null }) continue;
+            if (runs.Count == 0) continue;
             var spec = specs.GetValueOrDefault(job.Name);
             var policy = spec is null ? null : PolicyPlan.PolicyOf(spec);
-            details.Add(await agent.CallAsync(JobApi.Get.At(job.Name), cancellationToken));
             var restore = job.RemoveAt is not null && spec?.Resources is [var resource]
                 ? JobKinds.OptionsOf(job.Name, resource) as RestoreJob : null;
-            facts.Add(new JobFacts(job.Name, policy, spec is null ? null : PolicyPlan.ThingOf(spec), policies.All.FirstOrDefault(known => known.Name == policy)?.AlertChannels ?? [], details[^1].Runs,
+            facts.Add(new JobFacts(job.Name, policy, spec is null ? null : PolicyPlan.ThingOf(spec),
+                policies.All.FirstOrDefault(known => known.Name == policy)?.AlertChannels ?? [], runs,
                 job.DisplayName, IsStopped: spec?.Desired == DesiredState.Offline, restore));
         }
 
-        Jobs = details;
         return facts;
     }
 

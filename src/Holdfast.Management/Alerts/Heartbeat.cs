@@ -13,35 +13,48 @@ internal sealed partial class Heartbeat(
     Func<bool> isWatching,
     TimeProvider time,
     ILogger<Heartbeat> logger
-)
+) : IDisposable
 {
-    private static readonly TimeSpan Poll = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan Margin = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan RequestLimit = TimeSpan.FromSeconds(10);
 
-    /// <summary>Runs until cancelled.</summary>
-    public async Task RunAsync(CancellationToken cancellationToken)
-    {
-        var handler = new SocketsHttpHandler
-        {
-            AllowAutoRedirect = false,
-            UseCookies = false,
-            PooledConnectionLifetime = TimeSpan.FromMinutes(2),
-        };
-        using var http = new HttpClient(handler) { Timeout = RequestLimit };
-        (string Url, long At, bool Arrived)? last = null;
-        while (true)
-        {
-            if (settings() is { HeartbeatUrl: { } url, HeartbeatSeconds: var seconds } && isWatching())
-            {
-                var interval = last is { Arrived: false } ? RetryDelay : TimeSpan.FromSeconds(seconds);
-                if (last is not { } sent || sent.Url != url || time.GetElapsedTime(sent.At) > interval - Poll)
-                    last = (url, time.GetTimestamp(), await SendAsync(http, new Uri(url), cancellationToken));
-            }
+    private readonly Lazy<HttpClient> _http = new(Connect);
+    private (string Url, long At, bool Arrived)? _last;
 
-            await Task.Delay(Poll, time, cancellationToken);
-        }
+    /// <summary>Posts if that is due, and returns when it is next.</summary>
+    public async Task<TimeSpan> RunAsync(CancellationToken cancellationToken)
+    {
+        if (settings() is not { HeartbeatUrl: { } url, HeartbeatSeconds: var seconds } || !isWatching())
+            return Feed.Rule.Refresh;
+        if (_last?.Url != url || TimeLeft() <= TimeSpan.Zero)
+            _last = (url, time.GetTimestamp(), await SendAsync(_http.Value, new Uri(url), cancellationToken));
+        return TimeLeft();
+
+        TimeSpan TimeLeft() =>
+            (_last!.Value.Arrived ? TimeSpan.FromSeconds(seconds) : RetryDelay)
+            - Margin
+            - time.GetElapsedTime(_last.Value.At);
     }
+
+    public void Dispose()
+    {
+        if (_http.IsValueCreated)
+            _http.Value.Dispose();
+    }
+
+    private static HttpClient Connect() =>
+        new(
+            new SocketsHttpHandler
+            {
+                AllowAutoRedirect = false,
+                UseCookies = false,
+                PooledConnectionLifetime = TimeSpan.FromMinutes(2),
+            }
+        )
+        {
+            Timeout = RequestLimit,
+        };
 
     // The log has only the host, because the path is the receiver's secret.
     private async Task<bool> SendAsync(HttpClient http, Uri url, CancellationToken cancellationToken)

@@ -96,14 +96,12 @@ internal sealed partial class ApprovalDesk(
         return refused!;
     }
 
-    /// <summary>Goes on with what was begun and not ended, until cancelled.</summary>
-    public async Task RunAsync(CancellationToken cancellationToken)
+    /// <summary>Goes on with what was begun and not ended, and returns when to look again.</summary>
+    public async Task<TimeSpan> RunAsync(CancellationToken cancellationToken)
     {
-        while (true)
-        {
-            await TendAsync(cancellationToken);
-            await Task.Delay(Interval, time, cancellationToken);
-        }
+        await TendAsync(cancellationToken);
+        var isUnfinished = !_unwritten.IsEmpty || store.All.Any(approval => approval.State == ApprovalState.Running);
+        return isUnfinished ? Interval : Feed.Rule.Refresh;
     }
 
     /// <summary>Goes on with what was begun and not ended: by an earlier owner, or when the store did not answer.</summary>

@@ -10,7 +10,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Holdfast.Management.Capacity;
 
-/// <summary>Measures the size and free space of every vault, hourly and after a job has used it.</summary>
+/// <summary>Measures the size and free space of every vault, hourly and after a job, and raises its alerts.</summary>
 internal sealed partial class CapacityWatch(
     VaultDesk vaults,
     VaultWatch probes,
@@ -21,8 +21,9 @@ internal sealed partial class CapacityWatch(
     ILogger<CapacityWatch> logger
 )
 {
-    private static readonly TimeSpan Tick = TimeSpan.FromSeconds(2);
+    public static readonly TimeSpan Tick = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan Interval = TimeSpan.FromHours(1);
+    private static readonly TimeSpan AlertInterval = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMinutes(5);
 
     private readonly ConcurrentDictionary<VaultRecord, Measurement> _measurements = new();
@@ -47,26 +48,23 @@ internal sealed partial class CapacityWatch(
 
     public void MarkUsed(string location) => _lastUsed[location] = time.GetTimestamp();
 
-    public async Task RunAsync(CancellationToken cancellationToken)
+    public async Task<TimeSpan> RunAsync(CancellationToken cancellationToken)
     {
-        while (true)
-        {
-            await Task.Delay(Tick, time, cancellationToken);
-            foreach (var removed in _measurements.Keys.Except(vaults.All))
-                _measurements.TryRemove(removed, out _);
+        foreach (var removed in _measurements.Keys.Except(vaults.All))
+            _measurements.TryRemove(removed, out _);
 
-            // One at a time, the longest wait first, because a measurement lists every file of the vault.
-            if (vaults.All.Where(IsDue).MinBy(vault => _measurements.GetValueOrDefault(vault)?.Started ?? 0) is { } due)
-                await MeasureAsync(due, cancellationToken);
-            MeasureFleet();
-            await SaveAsync(cancellationToken);
-            if (fleet.Latest is null)
-                continue; // The alerts about the fleet would close.
+        // One at a time, the longest wait first, because a measurement lists every file of the vault.
+        if (vaults.All.Where(IsDue).MinBy(vault => _measurements.GetValueOrDefault(vault)?.Started ?? 0) is { } due)
+            await MeasureAsync(due, cancellationToken);
+        MeasureFleet();
+        await SaveAsync(cancellationToken);
+        if (fleet.Latest is null)
+            return Tick; // The alerts about the fleet would close.
 
-            var open = alerts.State.Alerts.Values.Where(one => one is { Holds: true, Source: CapacitySignals.Source });
-            var signals = CapacitySignals.Of(Latest, [.. open.Select(alert => alert.Signal)], _rates.ContainsKey);
-            await alerts.TellAsync(new AlertInput.Observed(CapacitySignals.Source, signals), cancellationToken);
-        }
+        var open = alerts.State.Alerts.Values.Where(alert => alert is { Holds: true, Source: CapacitySignals.Source });
+        var signals = CapacitySignals.Of(Latest, [.. open.Select(alert => alert.Signal)], _rates.ContainsKey);
+        await alerts.TellAsync(new AlertInput.Observed(CapacitySignals.Source, signals), cancellationToken);
+        return !_unsaved.IsEmpty || vaults.All.Any(IsDue) ? Tick : AlertInterval;
     }
 
     private bool IsDue(VaultRecord vault)

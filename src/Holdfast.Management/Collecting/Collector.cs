@@ -21,7 +21,9 @@ public sealed partial class Collector(RepositoryDatabase database, IJournalSourc
 {
     private const int EntriesAtOnce = 500;
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan NodesInterval = TimeSpan.FromSeconds(10);
+    private readonly Store.RecurringSignal _woken = new();
+    private readonly Store.RecurringSignal _listed = new();
+    private volatile IReadOnlyList<string> _nodes = [];
     private readonly ConcurrentDictionary<string, CollectorStanding> _standings = new(StringComparer.Ordinal);
 
     /// <summary>Told after each transaction, events with their ids, for those who follow what happens; what throws there is not heard.</summary>
@@ -40,27 +42,19 @@ public sealed partial class Collector(RepositoryDatabase database, IJournalSourc
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         Dictionary<string, Task> running = [];
-        IReadOnlyList<string> nodes = [];
-        var askedAt = (long?)null;
         try
         {
             while (true)
             {
-                cancellationToken.ThrowIfCancellationRequested();
-                var state = database.State;
-                if (state.IsUp && !IsPaused)
+                var woken = _woken.Next;
+                _nodes = await ListAsync(_nodes, cancellationToken);
+                _listed.Set();
+                foreach (var node in _nodes)
                 {
-                    if (askedAt is not { } asked || time.GetElapsedTime(asked) >= NodesInterval || nodes.Count == 0) (nodes, askedAt) = (await ListAsync(nodes, cancellationToken), time.GetTimestamp());
-                    foreach (var node in nodes)
-                    {
-                        if (!running.TryGetValue(node, out var task) || task.IsCompleted) running[node] = TryCollectAsync(node, cancellationToken);
-                    }
+                    if (!running.ContainsKey(node)) running[node] = FollowAsync(node, cancellationToken);
                 }
 
-                using var over = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-                var rest = Task.Delay(Interval, time, over.Token);
-                await (state.IsUp ? rest : Task.WhenAny(rest, database.WaitForChangeAsync(state, over.Token)));
-                await over.CancelAsync();
+                await woken.WaitAsync(cancellationToken);
             }
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
@@ -71,6 +65,9 @@ public sealed partial class Collector(RepositoryDatabase database, IJournalSourc
             await Task.WhenAll(running.Values);
         }
     }
+
+    /// <summary>Lists the nodes again and ends every wait, because a node has come, gone or restarted.</summary>
+    public void Wake() => _woken.Set();
 
     /// <summary>Collects all that a node has now.</summary>
     /// <exception cref="HoldfastException">The database or the node cannot be asked, or the epoch is over: <c>repository.fenced</c>.</exception>
@@ -97,6 +94,7 @@ public sealed partial class Collector(RepositoryDatabase database, IJournalSourc
     {
         _standings.Clear();
         IsPaused = false;
+        Wake();
     }
 
     /// <summary>Where the database is in a node's journal; null when it has none of it.</summary>
@@ -188,6 +186,33 @@ public sealed partial class Collector(RepositoryDatabase database, IJournalSourc
         catch (HoldfastException)
         {
             return before; // Those may be asked all the same.
+        }
+    }
+
+    // At most once a second, which is also the pace after an error, and with an agent that cannot wait.
+    private async Task FollowAsync(string node, CancellationToken cancellationToken)
+    {
+        while (!cancellationToken.IsCancellationRequested)
+        {
+            var (state, woken) = (database.State, _listed.Next);
+            using var over = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+            var changed = database.WaitForChangeAsync(state, over.Token);
+            var rest = Task.Delay(Interval, time, over.Token);
+            if (!_nodes.Contains(node))
+            {
+                _standings.TryRemove(node, out _);
+                await Task.WhenAny(woken, changed);
+            }
+            else if (state.IsUp && !IsPaused)
+            {
+                await TryCollectAsync(node, cancellationToken);
+                if (_standings.GetValueOrDefault(node) is { Trouble: null } standing
+                    && JournalPosition.TryParse(standing.Position) is { } position)
+                    await Task.WhenAny(source.WaitAsync(node, position, over.Token), woken, changed);
+            }
+
+            await Task.WhenAny(rest, changed);
+            await over.CancelAsync();
         }
     }
 

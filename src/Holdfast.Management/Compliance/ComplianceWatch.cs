@@ -7,6 +7,7 @@ using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Policies;
 using Holdfast.Management.Coverage;
+using Holdfast.Management.Feed;
 using Holdfast.Management.Hosting;
 using Holdfast.Management.Link;
 using Holdfast.Management.Policies;
@@ -17,33 +18,30 @@ using Microsoft.Extensions.Logging;
 
 namespace Holdfast.Management.Compliance;
 
-/// <summary>Gathers what the compliance report is told from, every few seconds, and keeps the last report.</summary>
+/// <summary>Gathers what the compliance report is told from, and keeps the last report.</summary>
 internal sealed partial class ComplianceWatch(AgentLink agent, PolicyDesk policies, Vaults.VaultWatch vaults,
     CoverageWatch coverage, ClusterFollower follower, RepositoryDatabase repository, TimeProvider time,
     ILogger<ComplianceWatch> logger)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(15);
-    private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan JudgementLifetime = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan SampleInterval = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan JobPatience = 2 * PolicyKeeper.Interval;
     private readonly Dictionary<string, DateTimeOffset> _missingSince = [];
     private readonly ExposureHistory _exposure = new(repository);
     private readonly VerificationHistory _verifications = new(repository);
     private DateTimeOffset _sampled;
-    private volatile bool _isOutdated;
+    private readonly AgentQueries _queries = new(agent);
+    private (object Inputs, long At, Dictionary<string, Standby> Winners)? _successors;
+    private bool _dependsOnTime;
     private IReadOnlyList<ThingFacts> _facts = [];
-    private volatile Judgement _last = new([], null, []);
+    private volatile Judgement _last = new([], null, 0, []);
 
     /// <summary>Gets the report, with the latest listings and with the vaults as they are now.</summary>
-    public ImmutableArray<ThingCompliance> Things
-    {
-        get
-        {
-            var unreachable = policies.All.ToDictionary(policy => policy.Name, policy => vaults.Unreachable(policy.Vaults));
-            return [.. Judge().Select(
-                thing => ComplianceReport.WithUnreachable(thing, unreachable.GetValueOrDefault(thing.Policy) ?? []))];
-        }
-    }
+    public ImmutableArray<ThingCompliance> Things => WithVaults(Judge());
+
+    /// <summary>Gets a value that is equal for as long as only time changes the report.</summary>
+    public object Inputs => (_facts, coverage.Result, vaults.Version);
 
     /// <summary>Gets whether there was a report yet: before, that nothing is broken says nothing.</summary>
     public bool HasReported { get; private set; }
@@ -51,55 +49,60 @@ internal sealed partial class ComplianceWatch(AgentLink agent, PolicyDesk polici
     /// <summary>Gets the policies that could not be judged in the last report: not all that they protect is in it.</summary>
     public ImmutableHashSet<string> Unjudged { get; private set; } = [];
 
-    /// <summary>Brings the next report forward, because a run has ended.</summary>
-    public void MarkOutdated() => _isOutdated = true;
+    /// <summary>How long a change has to wait after a report: early reports take a twentieth of the time.</summary>
+    public static TimeSpan RestAfter(TimeSpan took) => took * 20 < Interval ? took * 20 : Interval;
 
-    /// <summary>Reports until cancelled.</summary>
-    public async Task RunAsync(CancellationToken cancellationToken)
+    /// <summary>The report as it is at a time, if nothing happens until then.</summary>
+    public ImmutableArray<ThingCompliance> ThingsAt(DateTimeOffset at) =>
+        WithVaults(Judge(_facts, coverage.Result, at));
+
+    /// <summary>Gathers the facts.</summary>
+    public async Task<TimeSpan> RunAsync(CancellationToken cancellationToken)
     {
-        while (true)
+        if (follower.View is null) return Interval;
+        try
         {
-            _isOutdated = false;
-            var started = time.GetTimestamp();
-            try
-            {
-                if (follower.Status is { } cluster)
-                {
-                    _facts = await GatherAsync(cluster, cancellationToken);
-                    HasReported = true;
-                    await SampleAsync(cancellationToken);
-                }
-            }
-            catch (HoldfastException notNow)
-            {
-                Log.NotReported(logger, notNow.Message);
-            }
-
-            // Early reports take at most a twentieth of the time.
-            var earliest = time.GetElapsedTime(started) * 20;
-            for (var waited = TimeSpan.Zero; waited < Interval && !(_isOutdated && waited > earliest); waited += Tick)
-                await Task.Delay(Tick, time, cancellationToken);
+            _dependsOnTime = false;
+            _facts = await GatherAsync(follower.RequireCurrent(), cancellationToken);
+            HasReported = true;
+            await SampleAsync(cancellationToken);
+            var sample = _sampled + SampleInterval - time.GetUtcNow();
+            return _dependsOnTime || sample < Interval ? Interval : sample;
+        }
+        catch (HoldfastException notNow)
+        {
+            Log.NotReported(logger, notNow.Message);
+            return Interval;
         }
     }
 
-    // Every new listing counts at once, so that this report never contradicts coverage.
+    private static ImmutableArray<ThingCompliance> Judge(
+        IReadOnlyList<ThingFacts> facts, CoverageResult? listed, DateTimeOffset now) =>
+        [.. facts.Select(one => ComplianceReport.Of(CopyVerdicts.WithListings(one, listed), now))];
+
+    // Every new listing counts at once, so that this report never contradicts coverage. Ages grow without an input.
     private ImmutableArray<ThingCompliance> Judge()
     {
-        var (facts, listed, now) = (_facts, coverage.Result, time.GetUtcNow());
-        if (_last is var last && ReferenceEquals(last.Facts, facts) && ReferenceEquals(last.Listed, listed))
+        var (facts, listed, last) = (_facts, coverage.Result, _last);
+        if (ReferenceEquals(last.Facts, facts) && ReferenceEquals(last.Listed, listed)
+            && time.GetElapsedTime(last.At) < JudgementLifetime)
             return last.Things;
-        ImmutableArray<ThingCompliance> things =
-            [.. facts.Select(one => ComplianceReport.Of(CopyVerdicts.WithListings(one, listed), now))];
-        _last = new(facts, listed, things);
-        return things;
+        return (_last = new(facts, listed, time.GetTimestamp(), Judge(facts, listed, time.GetUtcNow()))).Things;
     }
 
-    private async Task<List<ThingFacts>> GatherAsync(ClusterStatus cluster, CancellationToken cancellationToken)
+    private ImmutableArray<ThingCompliance> WithVaults(ImmutableArray<ThingCompliance> things)
+    {
+        var unreachable = policies.All.ToDictionary(policy => policy.Name, policy => vaults.Unreachable(policy.Vaults));
+        return [.. things.Select(
+            thing => ComplianceReport.WithUnreachable(thing, unreachable.GetValueOrDefault(thing.Policy) ?? []))];
+    }
+
+    private async Task<List<ThingFacts>> GatherAsync(FeedView view, CancellationToken cancellationToken)
     {
         var all = policies.All;
         var unjudged = ImmutableHashSet.CreateBuilder<string>();
         var now = time.GetUtcNow();
-        var jobs = (all.IsEmpty ? [] : await agent.CallAsync(JobApi.List, cancellationToken)).ToLookup(job => job.Name);
+        var winners = all.IsEmpty ? [] : await WinnersAsync(view, cancellationToken);
         List<ThingFacts> things = [];
         foreach (var policy in all)
         {
@@ -121,10 +124,10 @@ internal sealed partial class ComplianceWatch(AgentLink agent, PolicyDesk polici
                 {
                     PolicyJob? Made(string purpose) =>
                         own.FirstOrDefault(job => job.Purpose == purpose && job.Vault == vault);
-                    var copy = await CopyAsync(vault, Made("backup") ?? Made("copy"), jobs, cancellationToken);
+                    var copy = await CopyAsync(vault, Made("backup") ?? Made("copy"), view, winners, cancellationToken);
                     // What was written since the last backup of a database is in its log, and as safe once that is in the vault.
                     if (Made("log") is { } logs && copy.Snapshots is { IsEmpty: false } bases
-                        && await CopyAsync(vault, logs, jobs, cancellationToken)
+                        && await CopyAsync(vault, logs, view, winners, cancellationToken)
                             is { Snapshots: var more, NextDue: var due })
                         copy = copy with { Snapshots = [.. bases, .. more], NextDue = due ?? copy.NextDue };
                     string[] writers = [.. new[] { copy.Job, Made("log")?.Name }.OfType<string>()];
@@ -132,13 +135,14 @@ internal sealed partial class ComplianceWatch(AgentLink agent, PolicyDesk polici
                     copies.Add(copy with { Past = past });
                 }
 
-                var owner = thing.Role is { } role ? cluster.Roles.FirstOrDefault(known => known.Name == role)?.Owner : thing.Node;
+                var owner = thing.Role is { } role
+                    ? view.Status.Roles.FirstOrDefault(known => known.Name == role)?.Owner : thing.Node;
                 var verifiers = own.Where(job => job.Purpose == "proof");
                 things.Add(new ThingFacts
                 {
                     Policy = policy, Thing = thing, Copies = [.. copies], Node = owner,
                     Proofs = await _verifications.ReadAsync(verifiers.Select(job => job.Name), cancellationToken),
-                    RoleTakeover = thing.Role is { } name ? Takeover(await WinnerAsync(name, cancellationToken)) : null,
+                    RoleTakeover = thing.Role is { } name ? Takeover(winners.GetValueOrDefault(name)) : null,
                 });
             }
         }
@@ -147,28 +151,37 @@ internal sealed partial class ComplianceWatch(AgentLink agent, PolicyDesk polici
         return things;
     }
 
-    private async Task<VaultCopy> CopyAsync(
-        string vault, PolicyJob? job, ILookup<string, JobInfo> jobs, CancellationToken cancellationToken)
+    private async Task<VaultCopy> CopyAsync(string vault, PolicyJob? job, FeedView view,
+        Dictionary<string, Standby> winners, CancellationToken cancellationToken)
     {
-        if (job is null || jobs[job.Name].FirstOrDefault() is not { } info)
+        if (job is null || view.Jobs.GetValueOrDefault(job.Name) is not { Job: var info } detail)
             return new(vault, null, [], [], null, null, false, IsJobPending: job is not null && IsPending(job.Name));
         _missingSince.Remove(job.Name);
-        var detail = await agent.CallAsync(JobApi.Get.At(job.Name), cancellationToken);
-        var winner = await WinnerAsync(job.Name, cancellationToken);
-        var progress = detail.Progress is { Total: > 0 } present ? Math.Clamp((double)present.Done / present.Total.Value, 0, 1) : (double?)null;
+        var winner = winners.GetValueOrDefault(job.Name);
+        var progress = info.Present is { State: JobState.Running } && job.Purpose != "log"
+            ? await ProgressAsync(job.Name, cancellationToken) : null;
         return new VaultCopy(
             vault, job.Name, await SnapshotsAsync(job, detail, cancellationToken), [.. detail.Runs.Select(Describe)], info.Next,
             Takeover(winner), winner is not null, progress, info.Status is JobStatus.Retrying or JobStatus.Blocked or JobStatus.Paused or JobStatus.Disabled ? info.Reason : null);
     }
 
+    // Only the job's owner knows it, so it is not in the view.
+    private async Task<double?> ProgressAsync(string job, CancellationToken cancellationToken)
+    {
+        _dependsOnTime = true;
+        return (await _queries.FindAsync(JobApi.Get.At(job), cancellationToken))?.Progress is { Total: > 0 } present
+            ? Math.Clamp((double)present.Done / present.Total.Value, 0, 1) : null;
+    }
+
     private bool IsPending(string job)
     {
+        _dependsOnTime = true;
         _missingSince.TryAdd(job, time.GetUtcNow());
         return time.GetUtcNow() - _missingSince[job] < JobPatience;
     }
 
     // From the history while the database answers, else from the runs that the ledger keeps: protection is judged without the database too.
-    private async Task<ImmutableArray<TakenSnapshot>> SnapshotsAsync(PolicyJob job, JobDetail detail,
+    private async Task<ImmutableArray<TakenSnapshot>> SnapshotsAsync(PolicyJob job, JobRuns detail,
         CancellationToken cancellationToken)
     {
         var runs = detail.Runs.Where(run => run is { State: JobState.Completed, Started: not null, Ended: not null })
@@ -188,18 +201,17 @@ internal sealed partial class ComplianceWatch(AgentLink agent, PolicyDesk polici
         return [.. runs.Where(run => !LedgerClockRules.IsAhead(run.Taken, time.GetUtcNow())).DistinctBy(run => run.Taken)];
     }
 
-    // Who would take a role over; null when nobody would, or there is no such role any more.
-    private async Task<Standby?> WinnerAsync(string role, CancellationToken cancellationToken)
+    // Who would take each role over. That takes a plan for each node, so the start or end of a run does not repeat it.
+    private async Task<Dictionary<string, Standby>> WinnersAsync(FeedView view, CancellationToken cancellationToken)
     {
-        try
-        {
-            var standbys = await agent.CallAsync(RoleApi.ListStandbys.At(role), cancellationToken);
-            return standbys.FirstOrDefault(standby => standby.WouldWin);
-        }
-        catch (HoldfastException gone) when (gone.Kind == ErrorKind.NotFound)
-        {
-            return null;
-        }
+        object inputs = (view.Status, view.Roles);
+        if (_successors is { } last && last.Inputs.Equals(inputs) && time.GetElapsedTime(last.At) < Rule.Refresh)
+            return last.Winners;
+        var wanted = policies.All.Select(policies.Compile)
+            .SelectMany(one => one.Jobs.Select(job => job.Name).Concat(one.Things.Select(thing => thing.Role)));
+        var winners = await _queries.SuccessorsAsync(wanted.OfType<string>().Distinct(), cancellationToken);
+        _successors = (inputs, time.GetTimestamp(), winners);
+        return winners;
     }
 
     private static TimeSpan? Takeover(Standby? winner) => winner?.ExpectedTakeoverMs is { } milliseconds ? TimeSpan.FromMilliseconds(milliseconds) : null;
@@ -217,7 +229,7 @@ internal sealed partial class ComplianceWatch(AgentLink agent, PolicyDesk polici
     private static JobRun Describe(RunInfo run) => new() { Id = run.Id, Due = run.Due, State = run.State, Reason = run.Reason, Started = run.Started, Ended = run.Ended, Retried = run.Retried, Figures = run.Figures.ToImmutableSortedDictionary(StringComparer.Ordinal) };
 
     private sealed record Judgement(
-        IReadOnlyList<ThingFacts> Facts, CoverageResult? Listed, ImmutableArray<ThingCompliance> Things);
+        IReadOnlyList<ThingFacts> Facts, CoverageResult? Listed, long At, ImmutableArray<ThingCompliance> Things);
 
     private static partial class Log // Event ids 6200-6299: compliance.
     {

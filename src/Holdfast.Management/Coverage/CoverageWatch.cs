@@ -6,7 +6,9 @@ using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Management.Alerts;
 using Holdfast.Management.Compliance;
+using Holdfast.Management.Feed;
 using Holdfast.Management.Fleet;
+using Holdfast.Management.Hosting;
 using Holdfast.Management.Link;
 using Holdfast.Management.Policies;
 using Holdfast.Management.Recoveries;
@@ -20,6 +22,7 @@ namespace Holdfast.Management.Coverage;
 /// <summary>Evaluates coverage on request, and regularly for the overview, metrics and alerts.</summary>
 internal sealed partial class CoverageWatch(
     AgentLink agent,
+    ClusterFollower follower,
     TopologyReader topologies,
     VaultLister lister,
     PolicyDesk policies,
@@ -38,7 +41,6 @@ internal sealed partial class CoverageWatch(
     private const int SmallCatalog = 5000;
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(3);
-    private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(500);
 
     private readonly SeriesCache _series = new(repository, time);
     private readonly GapBackups _gapBackups = new(agent, time, logger);
@@ -47,6 +49,7 @@ internal sealed partial class CoverageWatch(
     private CancellationToken _stopping;
     private string? _lastError;
     private volatile bool _isOutdated;
+    private long? _published;
 
     /// <summary>Gets the last report; null before the first, and while coverage cannot be evaluated.</summary>
     public CoverageReport? Latest => Result?.Report;
@@ -57,31 +60,33 @@ internal sealed partial class CoverageWatch(
     /// <summary>Brings the next evaluation forward, because a run has ended.</summary>
     public void MarkOutdated() => _isOutdated = true;
 
-    public async Task RunAsync(CancellationToken cancellationToken)
-    {
-        _stopping = cancellationToken;
-        while (true)
-        {
-            _isOutdated = false;
-            var started = time.GetTimestamp();
-            try
-            {
-                await PublishAsync(cancellationToken);
-                _lastError = null;
-            }
-            catch (Exception error) when (!cancellationToken.IsCancellationRequested)
-            {
-                // Whatever it was, a report must not end the service.
-                Result = null;
-                if (_lastError != error.Message)
-                    Log.NotEvaluated(logger, error.Message);
-                _lastError = error.Message;
-            }
+    /// <summary>How long a change has to wait after an evaluation that took some time.</summary>
+    public TimeSpan RestAfter(TimeSpan took) =>
+        took * (_isOutdated ? 4 : 20) is var rest && rest < Interval ? rest : Interval;
 
-            // An early evaluation is followed by a rest of four times its length.
-            var (earliest, latest) = (time.GetElapsedTime(started) * 4, Latest is null ? RetryInterval : Interval);
-            for (var waited = TimeSpan.Zero; waited < latest && !(_isOutdated && waited > earliest); waited += Tick)
-                await Task.Delay(Tick, time, cancellationToken);
+    public async Task<TimeSpan> RunAsync(CancellationToken cancellationToken)
+    {
+        (_stopping, _isOutdated) = (cancellationToken, false);
+        try
+        {
+            // While changes keep coming, looking ahead would be wasted.
+            var isBusy = _published is { } last && time.GetElapsedTime(last) < Interval;
+            var evaluation = await PublishAsync(cancellationToken);
+            var pause =
+                Latest is null ? RetryInterval
+                : isBusy ? Interval
+                : PauseAfter(evaluation);
+            (_lastError, _published) = (null, time.GetTimestamp());
+            return pause;
+        }
+        catch (Exception error) when (!cancellationToken.IsCancellationRequested)
+        {
+            // Whatever it was, a report must not end the service.
+            Result = null;
+            if (_lastError != error.Message)
+                Log.NotEvaluated(logger, error.Message);
+            _lastError = error.Message;
+            return RetryInterval;
         }
     }
 
@@ -90,13 +95,23 @@ internal sealed partial class CoverageWatch(
     public async Task<CoverageReport> ReportAsync(CancellationToken cancellationToken) =>
         (await EvaluateAsync(inBackground: false, cancellationToken)).Result.Report;
 
-    private async Task PublishAsync(CancellationToken cancellationToken)
+    // The fleet's machines and a vault that is due change the verdicts without a change in the view.
+    private TimeSpan PauseAfter(Evaluation evaluation)
+    {
+        var listing = evaluation.Sources.Select(lister.TimeUntilDue).Append(Rule.Refresh).Min();
+        if (listing <= Interval || fleet.Latest is not { Exists: false } || evaluation.Result.DueBackups.Count > 0)
+            return Interval;
+        var pause = CoverageDeadline.Pause(evaluation.Input, evaluation.Result, Interval);
+        return pause < listing ? pause : listing;
+    }
+
+    private async Task<Evaluation> PublishAsync(CancellationToken cancellationToken)
     {
         var accepted = acceptances.All;
-        var (result, isSettled) = await EvaluateAsync(inBackground: true, cancellationToken);
-        var report = result.Report;
-        if (!isSettled)
-            return; // After a failover, alerts stay as they are until every vault was tried.
+        var evaluation = await EvaluateAsync(inBackground: true, cancellationToken);
+        var (result, report) = (evaluation.Result, evaluation.Result.Report);
+        if (!evaluation.IsSettled)
+            return evaluation; // After a failover, alerts stay as they are until every vault was tried.
 
         var open = alerts
             .State.Alerts.Values.Where(alert => alert.Holds && alert.Source == CoverageSignals.Source)
@@ -113,17 +128,15 @@ internal sealed partial class CoverageWatch(
         await acceptances.RemoveClosedAsync(report, accepted, cancellationToken);
         await _gapBackups.StartAsync(result.DueBackups, cancellationToken);
         await presence.RemoveUnusedAsync(cancellationToken);
+        return evaluation;
     }
 
-    private async Task<(CoverageResult Result, bool IsSettled)> EvaluateAsync(
-        bool inBackground,
-        CancellationToken cancellationToken
-    )
+    private async Task<Evaluation> EvaluateAsync(bool inBackground, CancellationToken cancellationToken)
     {
         var isSmall =
             (await repository.Vaults.ListAsync(cancellationToken)).Sum(vault => vault.Snapshots) <= SmallCatalog;
         var topology = await topologies.ReadAsync(inBackground, cancellationToken);
-        var jobs = await JobsAsync(topology, cancellationToken);
+        var jobs = await JobsAsync(topology, inBackground, cancellationToken);
         var machines = await fleet.GetAsync(inBackground, cancellationToken);
         var calendars = await CalendarsAsync(cancellationToken);
         var sources = VaultSource.Of(vaults.All, jobs);
@@ -134,7 +147,8 @@ internal sealed partial class CoverageWatch(
             cancellationToken
         );
 
-        var (result, isSettled) = await JudgeAsync();
+        var evaluation = await JudgeAsync();
+        var result = evaluation.Result;
 
         // A gap may have been closed by a run that is not listed yet.
         var urgent = UrgentVaults(result.Report, jobs);
@@ -155,14 +169,14 @@ internal sealed partial class CoverageWatch(
         )
         {
             await WaitForListingsAsync(behind, cancellationToken);
-            (result, isSettled) = await JudgeAsync();
+            evaluation = await JudgeAsync();
         }
 
-        if (isSettled)
-            Result = result;
-        return (result, isSettled);
+        if (evaluation.IsSettled)
+            Result = evaluation.Result;
+        return evaluation;
 
-        async Task<(CoverageResult, bool)> JudgeAsync()
+        async Task<Evaluation> JudgeAsync()
         {
             var settled = sources.All(lister.WasTried);
             var states = sources.Select(lister.StateOf).ToList();
@@ -181,7 +195,8 @@ internal sealed partial class CoverageWatch(
                 Predecessors = (topology.Cluster.Predecessors ?? []).ToDictionary(one => one.Id, one => one.Until),
             };
             var found = CoverageRules.Evaluate(input);
-            return (found with { Report = FleetCoverage.Extend(found.Report, machines, input) }, settled);
+            found = found with { Report = FleetCoverage.Extend(found.Report, machines, input) };
+            return new(input, found, settled, [.. sources]);
         }
     }
 
@@ -234,11 +249,15 @@ internal sealed partial class CoverageWatch(
             )
         );
 
-    private async Task<List<VaultJobFacts>> JobsAsync(ClusterTopology topology, CancellationToken cancellationToken)
+    private async Task<List<VaultJobFacts>> JobsAsync(
+        ClusterTopology topology,
+        bool inBackground,
+        CancellationToken cancellationToken
+    )
     {
-        var infos = (await agent.CallAsync(JobApi.List, cancellationToken))
-            .DistinctBy(job => job.Name)
-            .ToDictionary(job => job.Name);
+        var followed = inBackground ? follower.RequireCurrent().Jobs : null;
+        var all = followed?.Values.Select(one => one.Job) ?? await agent.CallAsync(JobApi.List, cancellationToken);
+        var infos = all.DistinctBy(job => job.Name).ToDictionary(job => job.Name);
         List<VaultJobFacts> jobs = [];
         foreach (var job in VaultJobFacts.Of(topology))
         {
@@ -267,13 +286,23 @@ internal sealed partial class CoverageWatch(
         async Task<DateTimeOffset?> WalSavedAsync(VaultJobFacts job, JobInfo? info) =>
             info?.Last is not { } last ? null
             : job.SavedBy(last) is { } saved && saved == last.Started ? saved
-            : (await agent.CallAsync(JobApi.Get.At(job.Name), cancellationToken)).Runs.Max(job.SavedBy);
+            : (await RunsAsync(job.Name)).Max(job.SavedBy);
 
         async Task<RunInfo?> LastRunAsync(JobInfo? job, Func<RunInfo, bool> matches) =>
             job?.Last is not { } last ? null
             : matches(last) ? last
-            : (await agent.CallAsync(JobApi.Get.At(job.Name), cancellationToken)).Runs.FirstOrDefault(matches);
+            : (await RunsAsync(job.Name)).FirstOrDefault(matches);
+
+        async Task<IReadOnlyList<RunInfo>> RunsAsync(string job) =>
+            followed?[job].Runs ?? (await agent.CallAsync(JobApi.Get.At(job), cancellationToken)).Runs;
     }
+
+    private sealed record Evaluation(
+        CoverageInput Input,
+        CoverageResult Result,
+        bool IsSettled,
+        List<VaultSource> Sources
+    );
 
     private static partial class Log // Event ids 6440-6459: coverage.
     {

@@ -4,7 +4,6 @@ using System.Net.NetworkInformation;
 using System.Net.Sockets;
 using System.Text.Json;
 using Holdfast.Cluster.Nodes;
-using Holdfast.Cluster.Roles;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Databases;
 using Holdfast.Contracts.Nodes;
@@ -25,28 +24,28 @@ internal sealed class TopologyReader(
     TimeProvider time
 )
 {
-    // Each declaration takes one request, so those of a larger cluster are read in the background.
-    private const int MaxUncachedRoles = 100;
-    private static readonly TimeSpan RolesLifetime = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan Interval = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan DnsTimeout = TimeSpan.FromSeconds(2);
 
     private readonly NodeRounds _rounds = new(follower, Interval, time);
     private readonly ConcurrentDictionary<string, IReadOnlyList<RunningDatabase>> _servers = new();
     private readonly ConcurrentDictionary<string, (long At, IPAddress[] Addresses)> _hosts = new();
-    private volatile CachedRoles? _roles;
+    private int _version;
 
-    /// <summary>Looks for database servers on each machine until cancelled.</summary>
-    public Task RunAsync(CancellationToken cancellationToken) =>
-        _rounds.RunAsync(
-            node => node.Kind == NodeKind.Witness ? Task.CompletedTask : FindServersAsync(node.Name, cancellationToken),
-            cancellationToken
+    /// <summary>Gets a number that grows whenever a machine has reported its database servers.</summary>
+    public int Version => Volatile.Read(ref _version);
+
+    /// <summary>Looks for database servers on each machine that is due.</summary>
+    public Task<TimeSpan> RunAsync(CancellationToken cancellationToken) =>
+        _rounds.RunAsync(node =>
+            node.Kind == NodeKind.Witness ? Task.CompletedTask : FindServersAsync(node.Name, cancellationToken)
         );
 
-    /// <param name="inBackground">Whether nobody waits, so that expired declarations can be read again.</param>
+    /// <param name="inBackground">Whether nobody waits, so that the view's declarations are recent enough.</param>
     public async Task<ClusterTopology> ReadAsync(bool inBackground, CancellationToken cancellationToken)
     {
-        var roles = await RolesAsync(inBackground, cancellationToken);
+        var specs = inBackground ? follower.RequireCurrent().Roles.Specs : await policies.RolesAsync(cancellationToken);
+        var roles = specs.DistinctBy(role => role.Name).ToDictionary(role => role.Name.Value);
         var cluster = follower.Status!; // Reading the roles fails without it.
         Dictionary<string, IReadOnlyList<LocalVolume>> volumes = [];
         foreach (var node in cluster.Nodes)
@@ -122,30 +121,6 @@ internal sealed class TopologyReader(
         }
     }
 
-    /// <summary>Returns every role by name. Those of a large cluster may be a minute old.</summary>
-    public async Task<IReadOnlyDictionary<string, RoleSpec>> RolesAsync(
-        bool inBackground,
-        CancellationToken cancellationToken
-    )
-    {
-        if (
-            _roles is { Specs.Count: > MaxUncachedRoles } cached
-            && cached.Generation == policies.Generation
-            && follower.Status is { } cluster
-            && cluster.Roles.Count == cached.Specs.Count
-            && cluster.Roles.All(role => cached.Specs.ContainsKey(role.Name))
-            && !(inBackground && time.GetElapsedTime(cached.At) > RolesLifetime)
-        )
-            return cached.Specs;
-
-        var generation = policies.Generation;
-        var specs = (await policies.RolesAsync(cancellationToken))
-            .DistinctBy(role => role.Name)
-            .ToDictionary(role => role.Name.Value);
-        _roles = new(time.GetTimestamp(), generation, specs);
-        return specs;
-    }
-
     private async Task FindServersAsync(string node, CancellationToken cancellationToken)
     {
         try
@@ -156,6 +131,7 @@ internal sealed class TopologyReader(
                 cancellationToken
             );
             _servers[node] = JsonSerializer.Deserialize(json, ApiJson.Default.IReadOnlyListRunningDatabase) ?? [];
+            Interlocked.Increment(ref _version);
         }
         catch (Exception error)
             when (error is HoldfastException or HttpRequestException or IOException or JsonException)
@@ -163,6 +139,4 @@ internal sealed class TopologyReader(
             _rounds.RetrySoon(node); // What it reported last still counts.
         }
     }
-
-    private sealed record CachedRoles(long At, int Generation, Dictionary<string, RoleSpec> Specs);
 }

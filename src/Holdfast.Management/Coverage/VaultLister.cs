@@ -80,6 +80,16 @@ internal sealed class VaultLister(
             || (IsBehind(source) && age > last.Took * RestFactor);
     }
 
+    /// <summary>The time until its next regular listing; zero unless the last one is complete and current.</summary>
+    public TimeSpan TimeUntilDue(VaultSource source) =>
+        StateOf(source) is { Problem: null, ComparisonProblem: null, SlowSince: null }
+        && !IsListing(source)
+        && !IsBehind(source)
+        && !_unanswered.ContainsKey(source.Location)
+        && _listings.TryGetValue(source.Location, out var last)
+            ? Interval - time.GetElapsedTime(last.Started)
+            : TimeSpan.Zero;
+
     /// <summary>Ends when a listing that began after this call has ended. It throws only when cancelled.</summary>
     public Task ListAsync(VaultSource source, CancellationToken cancellationToken)
     {

@@ -15,25 +15,23 @@ internal sealed partial class DatabaseWatch(
     ILogger<DatabaseWatch> logger
 )
 {
-    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
+    public static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
 
     /// <summary>Gets the result of the last poll. It is empty if that failed, so that no metric is stale.</summary>
     public IReadOnlyList<ReplicatedDatabase> Databases { get; private set; } = [];
 
-    public async Task RunAsync(CancellationToken cancellationToken)
+    public async Task<TimeSpan> RunAsync(CancellationToken cancellationToken)
     {
-        while (true)
+        try
         {
-            await Task.Delay(Interval, time, cancellationToken);
-            try
-            {
-                await PollAsync(cancellationToken);
-            }
-            catch (HoldfastException error)
-            {
-                Databases = [];
-                Log.NotListed(logger, error.Message);
-            }
+            await PollAsync(cancellationToken);
+            return Databases.Count == 0 ? Feed.Rule.Refresh : Interval;
+        }
+        catch (HoldfastException error)
+        {
+            Databases = [];
+            Log.NotListed(logger, error.Message);
+            return Interval;
         }
     }
 

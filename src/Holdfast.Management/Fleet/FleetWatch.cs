@@ -15,7 +15,7 @@ internal sealed partial class FleetWatch(
     ILogger<FleetWatch> logger
 )
 {
-    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
+    public static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
 
     /// <summary>Gets the result of the last poll; null before the first.</summary>
     public FleetView? Latest { get; private set; }
@@ -24,22 +24,21 @@ internal sealed partial class FleetWatch(
     public async Task<FleetView> GetAsync(bool inBackground, CancellationToken cancellationToken) =>
         inBackground && Latest is { } latest ? latest : await link.ReadAsync(cancellationToken);
 
-    public async Task RunAsync(CancellationToken cancellationToken)
+    public async Task<TimeSpan> RunAsync(CancellationToken cancellationToken)
     {
-        while (true)
+        try
         {
-            try
-            {
-                if (follower.Status is not null)
-                    await PollAsync(cancellationToken);
-            }
-            catch (HoldfastException error)
-            {
-                Log.NotChecked(logger, error.Message);
-            }
-
-            await Task.Delay(Latest is null ? Interval / 10 : Interval, time, cancellationToken);
+            if (follower.Status is not null)
+                await PollAsync(cancellationToken);
+            if (Latest is { Exists: false })
+                return Feed.Rule.Refresh;
         }
+        catch (HoldfastException error)
+        {
+            Log.NotChecked(logger, error.Message);
+        }
+
+        return Latest is null ? Interval / 10 : Interval;
     }
 
     private async Task PollAsync(CancellationToken cancellationToken)

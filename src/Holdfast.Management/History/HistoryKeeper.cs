@@ -16,7 +16,7 @@ using Microsoft.Extensions.Logging;
 namespace Holdfast.Management.History;
 
 /// <summary>
-/// Carries out a pending move, and merges history from elsewhere into the database in use. One loop does both, so the
+/// Carries out a pending move, and merges history from elsewhere into the database in use. One rule does both, so the
 /// database never changes under a merge. Each round starts from stored state, so the next owner resumes the work.
 /// </summary>
 internal sealed partial class HistoryKeeper(
@@ -34,6 +34,7 @@ internal sealed partial class HistoryKeeper(
     private const string DatabaseLost = "history.database-lost";
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan IdleInterval = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan RecheckInterval = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan LossesShown = TimeSpan.FromDays(7);
     private readonly ConcurrentDictionary<string, Attempt> _attempts = new(StringComparer.Ordinal);
@@ -47,6 +48,9 @@ internal sealed partial class HistoryKeeper(
     private Dictionary<string, ImportRow>? _imports;
     private Dictionary<string, DateTimeOffset> _collected = [];
     private (RepositoryState? State, string Down) _backfilled;
+
+    /// <summary>Gets how often <see cref="Retry"/> was called.</summary>
+    public int Retries { get; private set; }
 
     private RepositoryDatabase Repository => connection.Repository;
 
@@ -91,17 +95,27 @@ internal sealed partial class HistoryKeeper(
     }
 
     /// <summary>Retries at once whatever failed, and checks every node's file again.</summary>
-    public void Retry() => _attempts.Clear();
-
-    public async Task RunAsync(CancellationToken cancellationToken)
+    public void Retry()
     {
-        if (!connection.IsLocal)
-            collector.Pause();
-        while (true)
-        {
-            await AttemptAsync("round", () => RunRoundAsync(cancellationToken), TimeSpan.Zero);
-            await Task.Delay(Interval, time, cancellationToken);
-        }
+        _attempts.Clear();
+        Retries++;
+    }
+
+    /// <summary>Runs one round, and returns when the next is due.</summary>
+    public async Task<TimeSpan> RunAsync(CancellationToken cancellationToken)
+    {
+        await AttemptAsync("round", () => RunRoundAsync(cancellationToken), TimeSpan.Zero);
+        var isAtRest =
+            Repository.State.IsUp
+            && !collector.IsPaused
+            && connection.Location is { Target: null } location
+            && location.Former.All(role => role == connection.Database)
+            && _attempts.Values.All(attempt => attempt.Problem is null || attempt.Pause == RecheckInterval);
+
+        // A database role's credentials and synchronous standby are not in the view.
+        return !isAtRest ? Interval
+            : connection.Database is null ? IdleInterval
+            : RetryInterval;
     }
 
     private async Task RunRoundAsync(CancellationToken cancellationToken)

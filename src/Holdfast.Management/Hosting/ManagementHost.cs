@@ -39,7 +39,7 @@ public sealed class ManagementHost
         var documents = new Documents(agent, _options.Epoch);
         await LoadAsync(documents, cancellationToken);
         var node = await agent.CallAsync(AgentApi.Get, cancellationToken);
-        var clock = new AgentClock(agent, _time);
+        var clock = new AgentClock(_time);
         clock.Observe(node);
         await using var parts = new ServiceParts(_options, schema, agent, documents, node.Cluster ?? "", clock, _loggers);
         var shutdown = new GracefulShutdown(_time);

@@ -9,6 +9,7 @@ using Holdfast.Management.Collecting;
 using Holdfast.Management.Compliance;
 using Holdfast.Management.Coverage;
 using Holdfast.Management.Databases;
+using Holdfast.Management.Feed;
 using Holdfast.Management.Fleet;
 using Holdfast.Management.History;
 using Holdfast.Management.Jobs;
@@ -38,12 +39,12 @@ internal sealed class ServiceParts : IAsyncDisposable
     private readonly WebhookSender _webhooks;
     private readonly ApprovalDesk _approvals;
     private readonly WorkDesk _work;
-    private readonly JobKeeper _jobs;
+    private readonly RuleScheduler _scheduler;
+    private readonly Heartbeat _heartbeat;
     private readonly FleetLink _fleet;
     private readonly CapacityWatch _capacity;
     private readonly PolicyDesk _policies;
     private readonly CoverageWatch _coverage;
-    private readonly ComplianceWatch _compliance;
     private readonly ReportWatch _reports;
     private readonly IReadOnlyList<Func<CancellationToken, Task>> _loops;
 
@@ -57,33 +58,39 @@ internal sealed class ServiceParts : IAsyncDisposable
         _limits = new RateLimits(() => settings.Current.RequestsPerSecond);
 
         // What is, and what was.
-        _follower = new ClusterFollower(agent, time);
+        _follower = new ClusterFollower(time);
+        _scheduler = new RuleScheduler(time);
+        var feed = new FeedReader(
+            agent, _follower, schema, time, _scheduler.Notify, loggers.CreateLogger<FeedReader>());
         var connection = new HistoryConnection(agent, documents, options, time, loggers.CreateLogger<RepositoryDatabase>());
         _repository = connection.Repository;
         Standing = new ServiceStanding(agent, options, _repository, time);
         var sights = new SightBook();
         var machines = new MachineWatch(agent, _follower, sights, time);
-        var sightKeeper = new SightKeeper(sights, () => _follower.Status, _repository, time, loggers.CreateLogger<SightKeeper>());
+        var sightKeeper = new SightKeeper(
+            sights, () => _follower.Status, _repository, loggers.CreateLogger<SightKeeper>());
         var certificates = new CertificateWatch(agent, _follower, time);
         var retention = new Retention(_repository, () => settings.Current.History, time, loggers.CreateLogger<Retention>());
 
         // What is protected.
         var vaults = new VaultDesk(agent, documents, _follower, _repository, time);
         var format = new FormatGuard(agent);
-        var probes = new VaultWatch(agent, vaults, _follower, format, time);
+        var probes = new VaultWatch(agent, vaults, _follower, format, _scheduler.Notify, time);
         _fleet = new FleetLink(agent, _follower, documents, vaults, time);
         var policies = _policies = new PolicyDesk(agent, documents, _follower, machines, vaults, _fleet, format,
             schema);
         var policyJobs = new PolicyJobService(agent, policies, vaults, format, _fleet, _repository);
-        var keeper = new PolicyKeeper(policies, policyJobs, time, loggers.CreateLogger<PolicyKeeper>());
+        var keeper = new PolicyKeeper(policies, policyJobs, loggers.CreateLogger<PolicyKeeper>());
         var expiry = new Histories.RetentionPreviews(agent, policies, vaults, probes, _follower, format, time);
         var unmanaged = new Histories.UnmanagedService(agent, policies, policyJobs, vaults, expiry);
         var catalogue = new CatalogueKeeper(vaults, _repository, time, loggers.CreateLogger<CatalogueKeeper>());
-        _collector = new Collector(_repository, new AgentJournals(agent, time), policies.OriginOf, time, loggers.CreateLogger<Collector>());
+        _collector = new Collector(_repository, new AgentJournals(agent, _follower, time), policies.OriginOf, time,
+            loggers.CreateLogger<Collector>());
+        if (!connection.IsLocal) _collector.Pause(); // Until the history keeper has merged this node's file.
 
         var jobs = new JobDesk(agent, _follower);
         _work = new WorkDesk(vaults, jobs);
-        _jobs = new JobKeeper(agent, time, loggers.CreateLogger<JobKeeper>());
+        var jobKeeper = new JobKeeper(agent, _follower, time, loggers.CreateLogger<JobKeeper>());
 
         // What somebody should know.
         var channelSecrets = new ChannelSecrets(agent, format, loggers.CreateLogger<ChannelSecrets>());
@@ -110,14 +117,14 @@ internal sealed class ServiceParts : IAsyncDisposable
         var acceptances = new AcceptanceStore(documents);
         var presence = new PresenceStore(documents, vaults, format, time);
         var topology = new TopologyReader(agent, _follower, policies, machines, time);
-        var coverage = _coverage = new CoverageWatch(agent, topology,
+        var coverage = _coverage = new CoverageWatch(agent, _follower, topology,
             new VaultLister(vaults, probes, presence, _repository, time), policies, vaults, fleetWatch, acceptances,
             presence, _repository, _alerts, format, time, loggers.CreateLogger<CoverageWatch>());
-        var compliance = _compliance = new ComplianceWatch(
+        var compliance = new ComplianceWatch(
             agent, policies, probes, coverage, _follower, _repository, time, loggers.CreateLogger<ComplianceWatch>());
         var alertWatch = new AlertWatch(agent, _alerts, _follower, compliance, policies, machines, certificates,
             _repository, history, vaults, probes, format, time, loggers.CreateLogger<AlertWatch>());
-        var heartbeat = new Heartbeat(() => settings.Current, () => alertWatch.IsWatching, time,
+        _heartbeat = new Heartbeat(() => settings.Current, () => alertWatch.IsWatching, time,
             loggers.CreateLogger<Heartbeat>());
 
         // Vault capacity and reports.
@@ -130,7 +137,7 @@ internal sealed class ServiceParts : IAsyncDisposable
         var reportStore = new ReportStore(documents, time);
         var mailer = new ReportMailer(new MailSender(cluster, time), () => alertDesk.Channels, channelSecrets.OpenAsync, () => settings.Current.ConsoleAddress);
         var scheduler = new ReportScheduler(reportStore, reportBuilder, mailer, time, loggers.CreateLogger<ReportScheduler>());
-        _reports = new ReportWatch(reportStore, scheduler, mailer, _alerts, time, loggers.CreateLogger<ReportWatch>());
+        _reports = new ReportWatch(reportStore, scheduler, mailer, _alerts, loggers.CreateLogger<ReportWatch>());
 
         // What needs a second person is one of the operations, carried out later.
         List<Operation> operations = [];
@@ -159,7 +166,7 @@ internal sealed class ServiceParts : IAsyncDisposable
             .. new PolicyOperations(
                 policies,
                 new PolicyStatusService(
-                    agent, policies, probes, _fleet, coverage, compliance, topology, policyJobs, format),
+                    agent, policies, probes, _fleet, coverage, compliance, policyJobs, format),
                 compliance,
                 new PolicyRunner(agent, policies, policyJobs, format),
                 new PolicyProbe(agent, policies, vaults, _follower, time),
@@ -179,13 +186,59 @@ internal sealed class ServiceParts : IAsyncDisposable
         Operations = [.. operations.Select(gate.Guard).Select(operation => operation.Masked())];
         Routes = new ApiRoutes(people, _limits, new Idempotency(_repository), new ConnectionGuard(time), settings);
         Metrics = new MetricsText(_follower, _alerts, compliance, coverage, _repository, _collector, syncWatch, databaseWatch, fleetWatch, history, options,
-            [new VaultMetrics(vaults, probes, _capacity).Write, text => JobMetrics.Write(text, alertWatch.Jobs), _reports.WriteMetrics]);
+            [
+                new VaultMetrics(vaults, probes, _capacity).Write, _reports.WriteMetrics,
+                text => JobMetrics.Write(text, _follower.View?.Jobs.Values ?? []),
+                text => MetricsText.Family(text, "holdfast_management_agent_requests_total",
+                    "Requests of the management service to its agent.", [("", agent.Requests)], "counter"),
+            ]);
+
+        // A change of a document, such as an alert rule or a policy, is an input of nearly everything.
+        object Cluster() => (_follower.View, _follower.IsCurrent, documents.Version, time.Jumps);
+        object Protection() => (Cluster(), sights.All, _repository.State, _repository.Version);
+        Rule Polling(Func<CancellationToken, Task<TimeSpan>> runAsync, TimeSpan interval) =>
+            new(runAsync, Cluster) { FirstDelay = interval, Rest = _ => interval };
+
+        // At first, alerts wait until the history has been read and the vaults have been tried.
+        Rule Alerting(Func<CancellationToken, Task<TimeSpan>> runAsync, Func<object> inputs) => new(runAsync, inputs)
+        {
+            FirstDelay = AlertWatch.Interval,
+            Rest = took => took * 20 < AlertWatch.Interval ? took * 20 : AlertWatch.Interval,
+        };
+        Rule[] rules =
+        [
+            new(history.RunAsync, () => (Protection(), history.Retries)),
+            new(machines.RunAsync, () => _follower.Status),
+            new(certificates.RunAsync, () => _follower.Status),
+            new(topology.RunAsync, () => _follower.Status),
+            new(sightKeeper.RunAsync, () => (_follower.Status, sights.All, _repository.State)),
+            new(probes.RunAsync, () => (_follower.View is null, vaults.All, vaults.Changed)),
+            new(keeper.RunAsync, () => null) { FirstDelay = PolicyKeeper.FirstDelay },
+            new(jobKeeper.RunAsync, () => (_follower.View?.Jobs, time.Jumps)),
+            new(coverage.RunAsync, () => (Protection(), probes.Version, topology.Version))
+            {
+                Rest = coverage.RestAfter,
+            },
+            new(compliance.RunAsync, Protection) { Rest = ComplianceWatch.RestAfter },
+            Alerting(alertWatch.ObserveClusterAsync, () => (Cluster(), _repository.State, probes.Version)),
+            Alerting(alertWatch.ObserveJobsAsync, () => (Cluster(), sights.All)),
+            Alerting(alertWatch.ObserveUnconfirmedAsync, () => (Cluster(), sights.All)),
+            Alerting(stop => alertWatch.ObserveObjectivesAsync(alertDesk.Rules, stop),
+                () => (compliance.Inputs, documents.Version, time.Jumps)),
+            Polling(recoveryWatch.RunAsync, RecoveryWatch.Interval),
+            Polling(syncWatch.RunAsync, SyncWatch.Interval),
+            Polling(databaseWatch.RunAsync, DatabaseWatch.Interval),
+            Polling(fleetWatch.RunAsync, FleetWatch.Interval) with { FirstDelay = TimeSpan.Zero },
+            Polling(_reports.RunAsync, ReportWatch.Interval),
+            Polling(_capacity.RunAsync, CapacityWatch.Tick) with { Inputs = () => (Protection(), probes.Version) },
+            new(_heartbeat.RunAsync, () => (documents.Version, alertWatch.IsWatching)),
+            new(_approvals.RunAsync, () => documents.Version),
+            .. _signIn.Rules(_alerts),
+        ];
         _loops =
         [
-            _follower.RunAsync, history.RunAsync, _repository.KeepAsync, _collector.RunAsync, retention.RunAsync, machines.RunAsync, sightKeeper.RunAsync, certificates.RunAsync, compliance.RunAsync, _alerts.RunAsync, alertWatch.RunAsync, keeper.RunAsync,
-            catalogue.RunAsync, probes.RunAsync, _approvals.RunAsync, _jobs.RunAsync, recoveryWatch.RunAsync, syncWatch.RunAsync, databaseWatch.RunAsync, topology.RunAsync, coverage.RunAsync, heartbeat.RunAsync, time.RunAsync,
-            fleetWatch.RunAsync, _capacity.RunAsync, _reports.RunAsync,
-            stop => _signIn.RunAsync(_alerts, stop),
+            feed.RunAsync, _repository.KeepAsync, _collector.RunAsync, retention.RunAsync, _alerts.RunAsync,
+            catalogue.RunAsync, stop => _signIn.RunAsync(_alerts, stop), stop => _scheduler.RunAsync(rules, stop),
         ];
     }
 
@@ -204,6 +257,7 @@ internal sealed class ServiceParts : IAsyncDisposable
     /// <summary>Runs until cancelled. Whatever ends by itself is a reason to end: the next process begins anew, here or elsewhere.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
+        _follower.NodesChanged += _collector.Wake;
         _collector.Committed += collected => Tell(collected, cancellationToken);
         var ended = await Task.WhenAny(_loops.Select(loop => loop(cancellationToken)));
         if (cancellationToken.IsCancellationRequested) await _reports.DrainAsync();
@@ -214,6 +268,7 @@ internal sealed class ServiceParts : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _approvals.Dispose();
+        _heartbeat.Dispose();
         _policies.Dispose();
         _webhooks.Dispose();
         _limits.Dispose();
@@ -238,10 +293,10 @@ internal sealed class ServiceParts : IAsyncDisposable
             _follower.Tell(StreamEvent.Of("operation", run.Row, RestJson.Default.OperationRow));
             if (run.Row.Ended is null) continue;
             _work.Tell(run.Row.Job);
-            _jobs.Tell();
-            _compliance.MarkOutdated();
             _coverage.MarkOutdated();
             if (run.Row.Vault is { } vault) _capacity.MarkUsed(vault);
         }
+
+        _scheduler.Notify();
     }
 }

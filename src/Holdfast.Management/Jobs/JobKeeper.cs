@@ -7,26 +7,17 @@ using Microsoft.Extensions.Logging;
 namespace Holdfast.Management.Jobs;
 
 /// <summary>Deletes jobs that were wanted once, when they themselves say so (<c>remove-after</c>): else a list of jobs would be one of old restores. Their runs stay in the history.</summary>
-internal sealed partial class JobKeeper(AgentLink agent, TimeProvider time, ILogger<JobKeeper> logger)
+internal sealed partial class JobKeeper(
+    AgentLink agent, Hosting.ClusterFollower follower, TimeProvider time, ILogger<JobKeeper> logger)
 {
     private static readonly TimeSpan Longest = TimeSpan.FromMinutes(10);
-    private TaskCompletionSource _over = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>Says that a run is over: its job may be due earlier than any that was known.</summary>
-    public void Tell() => Interlocked.Exchange(ref _over, new(TaskCreationOptions.RunContinuationsAsynchronously)).TrySetResult();
-
-    /// <summary>Keeps until cancelled.</summary>
-    public async Task RunAsync(CancellationToken cancellationToken)
+    /// <summary>Deletes those that are due, and returns when the next is.</summary>
+    public async Task<TimeSpan> RunAsync(CancellationToken cancellationToken)
     {
-        while (true)
-        {
-            var over = Volatile.Read(ref _over).Task; // Before the look: what ends meanwhile is looked at again.
-            var rest = await DeleteDueAsync(cancellationToken);
-            using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-            await Task.WhenAny(Task.Delay(rest, time, ended.Token), over.WaitAsync(ended.Token));
-            await ended.CancelAsync();
-            cancellationToken.ThrowIfCancellationRequested();
-        }
+        var (due, rest) = Judge([.. follower.View?.Jobs.Values.Select(one => one.Job) ?? []], time.GetUtcNow());
+        // The view may be outdated, so the agent is asked before anything is deleted.
+        return due.Count == 0 ? rest : await DeleteDueAsync(cancellationToken);
     }
 
     /// <summary>Which of them are due, and how long no other is.</summary>

@@ -8,7 +8,7 @@ namespace Holdfast.Management.Jobs;
 /// <summary>The Prometheus metrics of each job's last run. The label job belongs to Prometheus.</summary>
 internal static class JobMetrics
 {
-    public static void Write(StringBuilder text, IReadOnlyList<JobDetail> jobs)
+    public static void Write(StringBuilder text, IEnumerable<JobRuns> jobs)
     {
         // A skipped run must not hide the failure before it.
         var runs = (

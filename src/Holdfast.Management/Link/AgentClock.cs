@@ -4,11 +4,15 @@ using Holdfast.Contracts.Nodes;
 namespace Holdfast.Management.Link;
 
 /// <summary>The service's wall clock: the system time, unless the agent goes by another (ADR 104).</summary>
-internal sealed class AgentClock(AgentLink agent, TimeProvider system) : TimeProvider
+internal sealed class AgentClock(TimeProvider system) : TimeProvider
 {
-    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan SmallestJump = TimeSpan.FromSeconds(5);
 
     private volatile Reading? _last;
+    private Reading? _lastJump;
+
+    /// <summary>Gets how often the wall clock has jumped, which moves deadlines that were derived from it.</summary>
+    public int Jumps { get; private set; }
 
     public override TimeZoneInfo LocalTimeZone => system.LocalTimeZone;
 
@@ -17,25 +21,15 @@ internal sealed class AgentClock(AgentLink agent, TimeProvider system) : TimePro
     /// <summary>Whether nothing should be deleted by its age on a clock, because that may be wrong.</summary>
     public static bool IsInDoubt(TimeProvider time) => time is AgentClock { _last.IsInDoubt: true };
 
-    /// <summary>Takes the time from what the agent has just answered.</summary>
-    public void Observe(AgentInfo info) =>
-        _last = info.Time is { } time ? new(time, system.GetTimestamp(), info.ClockDoubt is not null) : null;
-
-    /// <summary>Asks the agent until cancelled.</summary>
-    public async Task RunAsync(CancellationToken cancellationToken)
+    /// <summary>Takes the time from what the agent has just reported. It is extrapolated until the next.</summary>
+    public void Observe(AgentInfo info)
     {
-        while (true)
-        {
-            await Task.Delay(Interval, system, cancellationToken);
-            try
-            {
-                Observe(await agent.CallAsync(AgentApi.Get, cancellationToken));
-            }
-            catch (HoldfastException)
-            {
-                // The agent is restarting. Its last time is extrapolated meanwhile.
-            }
-        }
+        _last = info.Time is { } time ? new(time, system.GetTimestamp(), info.ClockDoubt is not null) : null;
+        var now = GetUtcNow();
+        if (_lastJump is { } at && (now - at.Time - system.GetElapsedTime(at.Timestamp)).Duration() < SmallestJump)
+            return;
+        _lastJump = new(now, system.GetTimestamp(), IsInDoubt: false);
+        Jumps++;
     }
 
     public override DateTimeOffset GetUtcNow()

@@ -12,9 +12,13 @@ namespace Holdfast.Management.Link;
 internal sealed class AgentLink : IDisposable
 {
     private readonly HttpClient _http;
+    private long _requests;
 
     public AgentLink(string socket) =>
         _http = new HttpClient(new TracedHandler(UnixHttp.HandlerFor(socket), "ask agent")) { Timeout = Timeout.InfiniteTimeSpan };
+
+    /// <summary>Gets how many requests have been sent.</summary>
+    public long Requests => Volatile.Read(ref _requests);
 
     /// <summary>Calls an operation without a body.</summary>
     /// <param name="caller">For whom, as <see cref="CallerText"/>; null for the service itself.</param>
@@ -51,6 +55,7 @@ internal sealed class AgentLink : IDisposable
     {
         try
         {
+            Interlocked.Increment(ref _requests);
             return await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
         }
         catch (HttpRequestException exception)

@@ -16,6 +16,10 @@ internal sealed class Documents(AgentLink agent, Epoch epoch)
 {
     private const int Attempts = 5;
     private readonly ConcurrentDictionary<string, KnownDocument> _known = new(StringComparer.Ordinal);
+    private long _version;
+
+    /// <summary>Gets a number that grows whenever a document may have changed.</summary>
+    public long Version => Volatile.Read(ref _version);
 
     /// <summary>Reads all documents.</summary>
     /// <exception cref="HoldfastException">The agent or the store does not answer.</exception>
@@ -47,6 +51,7 @@ internal sealed class Documents(AgentLink agent, Epoch epoch)
                 var done = await agent.CallAsync(DocumentApi.Put.At(name), new DocumentPut(present?.Revision ?? 0, epoch, value, audit), cancellationToken);
                 if (value is { } kept) _known[name] = new KnownDocument(done.Revision, kept);
                 else _known.TryRemove(name, out _);
+                Interlocked.Increment(ref _version);
                 return next;
             }
             catch (HoldfastException changed) when (changed.Code == "document.changed" && attempt < Attempts)
@@ -62,5 +67,6 @@ internal sealed class Documents(AgentLink agent, Epoch epoch)
         var present = await agent.CallAsync(DocumentApi.List, cancellationToken);
         foreach (var document in present.Where(document => !_known.TryGetValue(document.Name, out var known) || known.Revision < document.Revision)) _known[document.Name] = new KnownDocument(document.Revision, document.Value);
         if (conflicting is not null && present.All(document => document.Name != conflicting)) _known.TryRemove(conflicting, out _);
+        Interlocked.Increment(ref _version);
     }
 }

@@ -14,8 +14,9 @@ internal sealed class CertificateWatch(AgentLink agent, ClusterFollower follower
     private readonly ConcurrentDictionary<string, IReadOnlyList<CertificateInfo>> _known = new(StringComparer.Ordinal);
     private readonly NodeRounds _rounds = new(follower, Interval, time);
 
-    /// <summary>Looks until cancelled: at a node that was never seen soon, at every one each ten minutes.</summary>
-    public Task RunAsync(CancellationToken cancellationToken) => _rounds.RunAsync(node => LookAsync(node.Name, cancellationToken), cancellationToken);
+    /// <summary>Looks at a node that was never seen soon, at every one each ten minutes.</summary>
+    public Task<TimeSpan> RunAsync(CancellationToken cancellationToken) =>
+        _rounds.RunAsync(node => LookAsync(node.Name, cancellationToken));
 
     /// <summary>The certificates on a node, as it told last; null when it never did.</summary>
     public IReadOnlyList<CertificateInfo>? Find(string node) => _known.GetValueOrDefault(node);

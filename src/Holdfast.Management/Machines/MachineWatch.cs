@@ -21,9 +21,10 @@ internal sealed class MachineWatch(AgentLink agent, ClusterFollower follower, Si
     private readonly Lock _gate = new();
     private (ClusterStatus? Cluster, ImmutableSortedDictionary<string, MachineSight>? Sights, PolicyInventory Inventory) _told = (null, null, PolicyInventory.Empty);
 
-    /// <summary>Looks until cancelled: at a machine that was never seen soon, at every one each five minutes.</summary>
-    public Task RunAsync(CancellationToken cancellationToken) =>
-        _rounds.RunAsync(node => node.Kind == NodeKind.Witness ? Task.CompletedTask : LookAsync(node.Name, cancellationToken), cancellationToken);
+    /// <summary>Looks at a machine that was never seen soon, at every one each five minutes.</summary>
+    public Task<TimeSpan> RunAsync(CancellationToken cancellationToken) =>
+        _rounds.RunAsync(node =>
+            node.Kind == NodeKind.Witness ? Task.CompletedTask : LookAsync(node.Name, cancellationToken));
 
     /// <summary>What was seen of a machine last; null when nothing ever was.</summary>
     public MachineSight? Find(string node) => book.Find(node);

@@ -16,20 +16,21 @@ internal sealed class NodeRounds(ClusterFollower follower, TimeSpan interval, Ti
     /// <summary>Repeats the visit that is under way soon. A node that has just joined is up before it answers.</summary>
     public void RetrySoon(string node) => _visited[node] = _visited[node] with { At = time.GetElapsedTime(0) - interval + (3 * Look) };
 
-    /// <summary>Visits, one node at a time, until cancelled.</summary>
-    public async Task RunAsync(Func<NodeStatus, Task> visitAsync, CancellationToken cancellationToken)
+    /// <summary>Visits those that are due, one at a time.</summary>
+    /// <returns>The time until the next is due.</returns>
+    public async Task<TimeSpan> RunAsync(Func<NodeStatus, Task> visitAsync)
     {
-        while (true)
+        var nodes = (follower.Status?.Nodes ?? []).Where(node => node.State == "up").ToList();
+        foreach (var node in nodes)
         {
-            foreach (var node in (follower.Status?.Nodes ?? []).Where(node => node.State == "up"))
-            {
-                var (now, present) = (time.GetElapsedTime(0), mark?.Invoke(node));
-                if (_visited.TryGetValue(node.Name, out var visited) && now - visited.At < interval && visited.Mark == present) continue;
-                _visited[node.Name] = (now, present);
-                await visitAsync(node);
-            }
-
-            await Task.Delay(Look, time, cancellationToken);
+            var (now, present) = (time.GetElapsedTime(0), mark?.Invoke(node));
+            if (_visited.TryGetValue(node.Name, out var visited) && now - visited.At < interval
+                && visited.Mark == present) continue;
+            _visited[node.Name] = (now, present);
+            await visitAsync(node);
         }
+
+        var next = nodes.Min(node => (TimeSpan?)_visited[node.Name].At) + interval - time.GetElapsedTime(0) ?? interval;
+        return next > Look ? next : Look;
     }
 }

@@ -10,30 +10,24 @@ namespace Holdfast.Management.Machines;
 /// <summary>Keeps the last sight of each machine in the repository database, for the next owner of the service: a machine that is away cannot tell it again. Without the database everything goes on.</summary>
 /// <param name="book">What was seen.</param>
 /// <param name="cluster">The cluster, as it is now; null while nobody told.</param>
-internal sealed partial class SightKeeper(SightBook book, Func<ClusterStatus?> cluster, RepositoryDatabase repository, TimeProvider time, ILogger<SightKeeper> logger)
+internal sealed partial class SightKeeper(
+    SightBook book, Func<ClusterStatus?> cluster, RepositoryDatabase repository, ILogger<SightKeeper> logger)
 {
-    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(10);
     private RepositoryState? _recalled;
 
-    /// <summary>Keeps until cancelled.</summary>
-    public async Task RunAsync(CancellationToken cancellationToken)
+    /// <summary>Saves what has changed.</summary>
+    public async Task<TimeSpan> RunAsync(CancellationToken cancellationToken)
     {
-        while (true)
+        try
         {
-            var state = repository.State;
-            try
-            {
-                if (state.IsUp) await TendAsync(state, cancellationToken);
-            }
-            catch (HoldfastException notNow)
-            {
-                Log.NotKept(logger, notNow.Message);
-            }
-
-            using var over = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-            await Task.WhenAny(Task.Delay(Interval, time, over.Token), repository.WaitForChangeAsync(state, over.Token));
-            await over.CancelAsync();
-            cancellationToken.ThrowIfCancellationRequested();
+            if (repository.State is { IsUp: true } state) await TendAsync(state, cancellationToken);
+            return Feed.Rule.Refresh;
+        }
+        catch (HoldfastException notNow)
+        {
+            Log.NotKept(logger, notNow.Message);
+            return RetryInterval;
         }
     }
 

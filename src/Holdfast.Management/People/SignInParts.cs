@@ -48,12 +48,10 @@ internal sealed class SignInParts : IDisposable
 
     public IReadOnlyList<Operation> Operations { get; }
 
-    public async Task RunAsync(AlertService alerts, CancellationToken cancellationToken) =>
-        await await Task.WhenAny(
-            _alerts.RunAsync(alerts, cancellationToken),
-            _watch.SaveUsageAsync(cancellationToken),
-            _watch.WatchAsync(alerts, cancellationToken)
-        );
+    public Task RunAsync(AlertService alerts, CancellationToken cancellationToken) =>
+        _alerts.RunAsync(alerts, cancellationToken);
+
+    public IEnumerable<Feed.Rule> Rules(AlertService alerts) => _watch.Rules(alerts);
 
     public void Dispose() => _provider.Dispose();
 }

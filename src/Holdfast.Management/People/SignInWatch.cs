@@ -1,4 +1,5 @@
 using Holdfast.Management.Alerts;
+using Holdfast.Management.Feed;
 using Holdfast.Management.People.Sso;
 using Holdfast.Management.Recoveries;
 using Microsoft.Extensions.Logging;
@@ -15,21 +16,26 @@ internal sealed partial class SignInWatch(
     ILogger<SignInWatch> logger
 )
 {
-    public Task SaveUsageAsync(CancellationToken cancellationToken) =>
-        RepeatAsync(
-            "save the last use of API tokens",
-            TimeSpan.FromSeconds(5),
-            () => usage.SaveAsync([.. store.Current.Tokens.Select(token => token.Id)], cancellationToken),
-            cancellationToken
-        );
+    private static readonly TimeSpan SaveInterval = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan WatchInterval = TimeSpan.FromSeconds(30);
 
-    public Task WatchAsync(AlertService alerts, CancellationToken cancellationToken) =>
-        RepeatAsync(
-            "check API tokens and single sign-on",
-            TimeSpan.FromSeconds(30),
-            () => ObserveAsync(alerts, cancellationToken),
-            cancellationToken
-        );
+    public IEnumerable<Rule> Rules(AlertService alerts) =>
+        [
+            new(SaveUsageAsync, () => usage.Version) { Rest = _ => SaveInterval },
+            new(stop => WatchAsync(alerts, stop), () => null) { FirstDelay = WatchInterval },
+        ];
+
+    private async Task<TimeSpan> SaveUsageAsync(CancellationToken cancellationToken)
+    {
+        var save = usage.SaveAsync([.. store.Current.Tokens.Select(token => token.Id)], cancellationToken);
+        return await TryAsync("save the last use of API tokens", save) ? Rule.Refresh : SaveInterval;
+    }
+
+    private async Task<TimeSpan> WatchAsync(AlertService alerts, CancellationToken cancellationToken)
+    {
+        await TryAsync("check API tokens and single sign-on", ObserveAsync(alerts, cancellationToken));
+        return WatchInterval;
+    }
 
     private async Task ObserveAsync(AlertService alerts, CancellationToken cancellationToken)
     {
@@ -50,19 +56,17 @@ internal sealed partial class SignInWatch(
             await alerts.TellAsync(new AlertInput.Observed(SignInSignals.Source, signals), cancellationToken);
     }
 
-    private async Task RepeatAsync(string task, TimeSpan interval, Func<Task> run, CancellationToken cancellationToken)
+    private async Task<bool> TryAsync(string task, Task run)
     {
-        while (true)
+        try
         {
-            await Task.Delay(interval, time, cancellationToken);
-            try
-            {
-                await run();
-            }
-            catch (HoldfastException error)
-            {
-                LogFailed(logger, task, error.Message);
-            }
+            await run;
+            return true;
+        }
+        catch (HoldfastException error)
+        {
+            LogFailed(logger, task, error.Message);
+            return false;
         }
     }
 

@@ -9,11 +9,19 @@ internal sealed class TokenUsage(Documents documents)
 {
     private static readonly TimeSpan Precision = TimeSpan.FromMinutes(5);
     private readonly ConcurrentDictionary<string, DateTimeOffset> _recent = [];
+    private long _version;
 
     private TokenUsageRecord? Saved =>
         documents.Find(TokenUsageRecord.Document, ManagementJson.Default.TokenUsageRecord);
 
-    public void Record(string id, DateTimeOffset at) => _recent[id] = at;
+    /// <summary>Gets a number that grows with every use.</summary>
+    public long Version => Volatile.Read(ref _version);
+
+    public void Record(string id, DateTimeOffset at)
+    {
+        _recent[id] = at;
+        Interlocked.Increment(ref _version);
+    }
 
     public DateTimeOffset? LastUseOf(string id) => _recent.TryGetValue(id, out var at) ? at : SavedUseOf(id);
 

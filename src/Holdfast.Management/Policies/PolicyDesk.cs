@@ -25,10 +25,6 @@ internal sealed class PolicyDesk(AgentLink agent, Documents documents, ClusterFo
     public const string Document = "policies";
     private readonly PolicyBook _book = new(schema);
     private readonly SemaphoreSlim _changing = new(1);
-    private int _generation;
-
-    /// <summary>Gets a number that grows whenever this service may have changed a policy's jobs.</summary>
-    public int Generation => Volatile.Read(ref _generation);
 
     public ItemHistories Histories =>
         documents.Find(StoredItemHistories.Document, StoredItemHistories.Default.ItemHistories) ?? ItemHistories.Empty;
@@ -128,9 +124,9 @@ internal sealed class PolicyDesk(AgentLink agent, Documents documents, ClusterFo
     public async Task<IReadOnlyList<RoleSpec>> RolesAsync(CancellationToken cancellationToken)
     {
         // Compared with nothing, a policy would look as if it had no jobs, or meant no things.
-        if (follower.Status is null) throw new HoldfastException(ErrorKind.Unavailable, "cluster.not-seen", "The management service has not loaded the cluster state yet.", "Try again in a moment.");
-        // The followed status may lack a job that was created a moment ago.
-        return await RolesAsync((await agent.CallAsync(RoleApi.List, cancellationToken)).Select(role => role.Name), cancellationToken);
+        var known = follower.View?.Roles ?? throw ClusterFollower.NotSeen();
+        // The view may lack a job that was created a moment ago.
+        return known.Replace(await new Feed.AgentQueries(agent).DeclarationsAsync(cancellationToken)).Specs;
     }
 
     /// <summary>Those of these roles that still exist.</summary>
@@ -292,10 +288,6 @@ internal sealed class PolicyDesk(AgentLink agent, Documents documents, ClusterFo
 
     private sealed class Turn(PolicyDesk desk) : IDisposable
     {
-        public void Dispose()
-        {
-            Interlocked.Increment(ref desk._generation);
-            desk._changing.Release();
-        }
+        public void Dispose() => desk._changing.Release();
     }
 }

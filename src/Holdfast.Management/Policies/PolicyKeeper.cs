@@ -4,23 +4,15 @@ using Microsoft.Extensions.Logging;
 namespace Holdfast.Management.Policies;
 
 /// <summary>Makes the jobs follow their policies when a vault or the inventory changes (ADR 162).</summary>
-internal sealed partial class PolicyKeeper(
-    PolicyDesk policies,
-    PolicyJobService jobs,
-    TimeProvider time,
-    ILogger<PolicyKeeper> logger
-)
+internal sealed partial class PolicyKeeper(PolicyDesk policies, PolicyJobService jobs, ILogger<PolicyKeeper> logger)
 {
     public static readonly TimeSpan Interval = TimeSpan.FromMinutes(2);
-    private static readonly TimeSpan FirstDelay = TimeSpan.FromSeconds(20);
+    public static readonly TimeSpan FirstDelay = TimeSpan.FromSeconds(20);
 
-    public async Task RunAsync(CancellationToken cancellationToken)
+    public async Task<TimeSpan> RunAsync(CancellationToken cancellationToken)
     {
-        for (var delay = FirstDelay; ; delay = Interval)
-        {
-            await Task.Delay(delay, time, cancellationToken);
-            await ReconcileAsync(_ => true, cancellationToken);
-        }
+        await ReconcileAsync(_ => true, cancellationToken);
+        return Interval;
     }
 
     /// <summary>Changes a vault's registration, and updates the jobs of its policies at once.</summary>

@@ -17,7 +17,6 @@ internal sealed class PolicyStatusService(
     FleetLink fleet,
     CoverageWatch coverage,
     Compliance.ComplianceWatch compliance,
-    TopologyReader topology,
     PolicyJobService reconciler,
     Recoveries.FormatGuard format
 )
@@ -29,9 +28,7 @@ internal sealed class PolicyStatusService(
         var machines = policies.All.Any(policy => policy.Fleet is not null)
             ? await fleet.SyncAsync(cancellationToken)
             : FleetView.None;
-        var roles = policies.All.IsEmpty
-            ? []
-            : (await topology.RolesAsync(inBackground: false, cancellationToken)).Values.ToList();
+        var roles = policies.All.IsEmpty ? [] : await policies.RolesAsync(cancellationToken);
         // The alerts keep the format up to date, and a status must not wait for a node that is down.
         var recordFormat =
             format.Known > 0 || policies.All.IsEmpty ? format.Known : await policies.ReadFormatAsync(cancellationToken);

@@ -1,4 +1,3 @@
-using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Recoveries;
 using Holdfast.Management.Alerts;
 using Holdfast.Management.Hosting;
@@ -9,7 +8,7 @@ using Microsoft.Extensions.Logging;
 namespace Holdfast.Management.Recoveries;
 
 /// <summary>
-/// Polls the recoveries for problems and for new snapshots. It is a loop of its own, so that a slow node delays no
+/// Polls the recoveries for problems and for new snapshots. It is a rule of its own, so that a slow node delays no
 /// other alert.
 /// </summary>
 internal sealed partial class RecoveryWatch(
@@ -21,7 +20,7 @@ internal sealed partial class RecoveryWatch(
     ILogger<RecoveryWatch> logger
 )
 {
-    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
+    public static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
 
     // A recovery that is started with a command does not announce itself, so the polling cannot stop altogether.
     private static readonly TimeSpan IdleInterval = TimeSpan.FromMinutes(1);
@@ -31,43 +30,39 @@ internal sealed partial class RecoveryWatch(
     private readonly HungRecoveries _hung = new();
     private HashSet<string> _cataloged = [];
     private long? _listedForStandIn;
+    private long? _idleSince;
 
-    public async Task RunAsync(CancellationToken cancellationToken)
+    private bool IsAnyDeclared =>
+        follower.Status?.Roles.Any(role => role.Resources.Any(one => RecoveryResources.KindOf(one.Type) is not null))
+        ?? false;
+
+    public async Task<TimeSpan> RunAsync(CancellationToken cancellationToken)
     {
-        long? idleSince = null;
-        while (true)
+        FollowStandIns();
+        if (
+            _idleSince is { } since
+            && IdleInterval - time.GetElapsedTime(since) is { Ticks: > 0 } rest
+            && !IsAnyDeclared
+        )
+            return rest;
+        try
         {
-            await Task.Delay(Interval, time, cancellationToken);
-            FollowStandIns();
-            try
-            {
-                if (
-                    idleSince is { } since
-                    && time.GetElapsedTime(since) < IdleInterval
-                    && !await IsAnyDeclaredAsync(cancellationToken)
-                )
-                    continue;
-                var list = await agent.CallAsync(RecoveryApi.List, cancellationToken);
-                var open = alerts
-                    .State.Alerts.Values.Where(alert => alert.Holds && alert.Source == RecoverySignals.Source)
-                    .Select(alert => alert.Signal);
-                var signals = RecoverySignals.Of(list, open, _hung.Observe(list, time.GetUtcNow()));
-                await alerts.TellAsync(new AlertInput.Observed(RecoverySignals.Source, signals), cancellationToken);
-                RefreshCatalogs(list);
-                idleSince = list.Recoveries.Count == 0 && signals.IsEmpty ? time.GetTimestamp() : null;
-            }
-            catch (HoldfastException error)
-            {
-                Log.NotListed(logger, error.Message);
-            }
+            var list = await agent.CallAsync(RecoveryApi.List, cancellationToken);
+            var open = alerts
+                .State.Alerts.Values.Where(alert => alert.Holds && alert.Source == RecoverySignals.Source)
+                .Select(alert => alert.Signal);
+            var signals = RecoverySignals.Of(list, open, _hung.Observe(list, time.GetUtcNow()));
+            await alerts.TellAsync(new AlertInput.Observed(RecoverySignals.Source, signals), cancellationToken);
+            RefreshCatalogs(list);
+            _idleSince = list.Recoveries.Count == 0 && signals.IsEmpty ? time.GetTimestamp() : null;
+            return _idleSince is null || IsAnyDeclared ? Interval : IdleInterval;
+        }
+        catch (HoldfastException error)
+        {
+            Log.NotListed(logger, error.Message);
+            return Interval;
         }
     }
-
-    /// <summary>The local agent answers this without asking another node.</summary>
-    private async Task<bool> IsAnyDeclaredAsync(CancellationToken cancellationToken) =>
-        (await agent.CallAsync(RoleApi.List, cancellationToken))
-            .SelectMany(role => role.Resources)
-            .Any(resource => RecoveryResources.KindOf(resource.Type) is not null);
 
     // An appliance is no member of this cluster, so nothing announces the backups that it makes of a stand-in.
     private void FollowStandIns()

@@ -13,30 +13,27 @@ internal sealed partial class ReportWatch(
     ReportScheduler scheduler,
     ReportMailer mailer,
     AlertService alerts,
-    TimeProvider time,
     ILogger<ReportWatch> logger
 )
 {
     private const string Source = "reports";
-    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(3);
+    public static readonly TimeSpan Interval = TimeSpan.FromSeconds(3);
 
     private volatile Task _sending = Task.CompletedTask;
 
-    public async Task RunAsync(CancellationToken cancellationToken)
+    public async Task<TimeSpan> RunAsync(CancellationToken cancellationToken)
     {
-        while (true)
+        try
         {
-            await Task.Delay(Interval, time, cancellationToken);
-            try
-            {
-                _sending = scheduler.SendDueAsync(cancellationToken);
-                await _sending;
-                await alerts.TellAsync(new AlertInput.Observed(Source, Signals()), cancellationToken);
-            }
-            catch (HoldfastException error)
-            {
-                LogNotSaved(logger, error.Message);
-            }
+            _sending = scheduler.SendDueAsync(cancellationToken);
+            await _sending;
+            await alerts.TellAsync(new AlertInput.Observed(Source, Signals()), cancellationToken);
+            return store.All.Any() ? Interval : Feed.Rule.Refresh;
+        }
+        catch (HoldfastException error)
+        {
+            LogNotSaved(logger, error.Message);
+            return Interval;
         }
     }
 

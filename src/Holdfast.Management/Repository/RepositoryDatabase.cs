@@ -24,6 +24,7 @@ public sealed partial class RepositoryDatabase : IAsyncDisposable
     private ISqlDialect _dialect;
     private TaskCompletionSource _lost = new(TaskCreationOptions.RunContinuationsAsynchronously); // Completes when the database goes down or is replaced.
     private RepositoryState _state;
+    private long _version;
     private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     static RepositoryDatabase()
@@ -80,6 +81,9 @@ public sealed partial class RepositoryDatabase : IAsyncDisposable
 
     /// <summary>Gets the answers to requests with an idempotency key.</summary>
     public IdempotencyTable Idempotency { get; }
+
+    /// <summary>Gets a number that grows with every write, except one of chart samples alone.</summary>
+    internal long Version => Volatile.Read(ref _version);
 
     /// <summary>Gets how it is used.</summary>
     public RepositoryOptions Options { get; private set; }
@@ -184,13 +188,21 @@ public sealed partial class RepositoryDatabase : IAsyncDisposable
     /// Writes, all or nothing. The fence comes first: it refuses whoever is older, and makes writers take turns, so that the keys of rows grow in the order in which
     /// they become visible.
     /// </summary>
-    internal Task<T> WriteAsync<T>(Func<DbTransaction, Task<T>> act, CancellationToken cancellationToken) => GuardAsync(requireUp: true, async dialect =>
+    internal Task<T> WriteAsync<T>(
+        Func<DbTransaction, Task<T>> act, CancellationToken cancellationToken) =>
+        WriteAsync(act, isVersioned: true, cancellationToken);
+
+    /// <param name="isVersioned">Whether <see cref="Version"/> grows.</param>
+    internal Task<T> WriteAsync<T>(
+        Func<DbTransaction, Task<T>> act, bool isVersioned, CancellationToken cancellationToken) =>
+        GuardAsync(requireUp: true, async dialect =>
     {
         await using var connection = await dialect.OpenAsync(cancellationToken);
         await using var transaction = await dialect.BeginWriteAsync(connection, cancellationToken);
         await TakeFenceAsync(transaction);
         var result = await act(transaction);
         await dialect.CommitAsync(transaction);
+        if (isVersioned) Interlocked.Increment(ref _version);
         return result;
     }, cancellationToken);
 

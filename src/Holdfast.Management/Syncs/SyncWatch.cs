@@ -15,25 +15,23 @@ internal sealed partial class SyncWatch(
     ILogger<SyncWatch> logger
 )
 {
-    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
+    public static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
 
     /// <summary>Gets the result of the last poll. It is empty if that failed, so that no metric is stale.</summary>
     public IReadOnlyList<SyncInfo> Syncs { get; private set; } = [];
 
-    public async Task RunAsync(CancellationToken cancellationToken)
+    public async Task<TimeSpan> RunAsync(CancellationToken cancellationToken)
     {
-        while (true)
+        try
         {
-            await Task.Delay(Interval, time, cancellationToken);
-            try
-            {
-                await PollAsync(cancellationToken);
-            }
-            catch (HoldfastException error)
-            {
-                Syncs = [];
-                Log.NotListed(logger, error.Message);
-            }
+            await PollAsync(cancellationToken);
+            return Syncs.Count == 0 ? Feed.Rule.Refresh : Interval;
+        }
+        catch (HoldfastException error)
+        {
+            Syncs = [];
+            Log.NotListed(logger, error.Message);
+            return Interval;
         }
     }
 

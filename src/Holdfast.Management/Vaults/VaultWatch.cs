@@ -14,6 +14,7 @@ internal sealed class VaultWatch(
     VaultDesk vaults,
     ClusterFollower follower,
     FormatGuard format,
+    Action changed,
     TimeProvider time
 )
 {
@@ -23,6 +24,12 @@ internal sealed class VaultWatch(
     private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(20);
 
     private readonly ConcurrentDictionary<Target, Result> _results = new();
+    private readonly Dictionary<Target, (Task Probe, long Started)> _running = [];
+    private Task _vaultsChanged = vaults.Changed;
+    private int _version;
+
+    /// <summary>Gets a number that grows whenever the outcome of a vault's probes changes.</summary>
+    public int Version => Volatile.Read(ref _version);
 
     /// <summary>Gets whether the cluster's record format can store the trigger <c>vault-unreachable</c>.</summary>
     public bool HasOwnTrigger { get; private set; }
@@ -58,33 +65,31 @@ internal sealed class VaultWatch(
             }
             : info;
 
-    /// <summary>Probes until cancelled. A vault that hangs does not delay the others.</summary>
-    public async Task RunAsync(CancellationToken cancellationToken)
+    /// <summary>Starts the probes that are due. A vault that hangs does not delay the others.</summary>
+    public async Task<TimeSpan> RunAsync(CancellationToken cancellationToken)
     {
-        Dictionary<Target, Task> running = [];
-        var changed = vaults.Changed;
-        while (true)
+        foreach (var (target, (probe, _)) in _running.Where(entry => entry.Value.Probe.IsCompleted).ToList())
         {
-            foreach (var (target, probe) in running.Where(entry => entry.Value.IsCompleted).ToList())
-            {
-                running.Remove(target);
-                await probe;
-            }
-
-            if (changed.IsCompleted)
-            {
-                changed = vaults.Changed;
-                Reconsider();
-            }
-
-            foreach (var vault in Due().Where(vault => !running.ContainsKey(new(vault))))
-            {
-                if (running.Count < MaxParallel)
-                    running[new(vault)] = ProbeAsync(vault, confirm: true, cancellationToken);
-            }
-
-            await Task.Delay(Tick, time, cancellationToken);
+            _running.Remove(target);
+            await probe;
         }
+
+        if (_vaultsChanged.IsCompleted)
+        {
+            _vaultsChanged = vaults.Changed;
+            Reconsider();
+        }
+
+        var all = follower.Status is null ? [] : vaults.All;
+        var due = all.Where(vault => TimeUntilDue(vault, all.Length) <= TimeSpan.Zero);
+        foreach (var vault in due.OrderBy(vault => _results.GetValueOrDefault(new(vault))?.Started))
+        {
+            if (_running.Count < MaxParallel && !_running.ContainsKey(new(vault)))
+                _running[new(vault)] = (ProbeAsync(vault, confirm: true, cancellationToken), time.GetTimestamp());
+        }
+
+        var next = all.Select(vault => TimeUntilDue(vault, all.Length)).Append(Feed.Rule.Refresh).Min();
+        return next > TimeSpan.Zero ? next : Tick;
     }
 
     /// <summary>Probes a vault now, because a user asked.</summary>
@@ -92,19 +97,15 @@ internal sealed class VaultWatch(
     public Task ProbeAsync(string name, CancellationToken cancellationToken) =>
         ProbeAsync(vaults.Require(name), confirm: false, cancellationToken);
 
-    private List<VaultRecord> Due()
+    private TimeSpan TimeUntilDue(VaultRecord vault, int vaultCount)
     {
-        var all = follower.Status is null ? [] : vaults.All;
-        return
-        [
-            .. from vault in all
-            let last = _results.GetValueOrDefault(new(vault))
-            where
-                last is null or { IsOutdated: true }
-                || time.GetElapsedTime(last.Started) >= VaultProbeTiming.IntervalOf(vault.Location, all.Length)
-            orderby last?.Started
-            select vault,
-        ];
+        long? started =
+            _running.TryGetValue(new(vault), out var running) ? running.Started
+            : _results.GetValueOrDefault(new(vault)) is { IsOutdated: false } last ? last.Started
+            : null;
+        return started is { } since
+            ? VaultProbeTiming.IntervalOf(vault.Location, vaultCount) - time.GetElapsedTime(since)
+            : TimeSpan.Zero;
     }
 
     // A vault may have been initialized, or given a new login.
@@ -122,6 +123,7 @@ internal sealed class VaultWatch(
 
     private async Task ProbeAsync(VaultRecord vault, bool confirm, CancellationToken cancellationToken)
     {
+        var known = (StatusOf(vault), SlowSince(vault));
         var before = StatusOf(vault).Status;
         var result = await AskAsync(vault, cancellationToken);
         if (confirm && result.Status == VaultStatus.Unreachable && before != VaultStatus.Unreachable)
@@ -136,6 +138,11 @@ internal sealed class VaultWatch(
         _results.AddOrUpdate(new(vault), result, (_, other) => other.Started > result.Started ? other : result);
         if (result.Status == VaultStatus.Reachable && before == VaultStatus.Unreachable)
             vaults.Outdate(vault.Name);
+        if (known != (StatusOf(vault), SlowSince(vault)))
+        {
+            Interlocked.Increment(ref _version);
+            changed();
+        }
     }
 
     private async Task<Result> AskAsync(VaultRecord vault, CancellationToken cancellationToken)

@@ -58,7 +58,7 @@ public sealed class ServedContractsTests
             agent,
             documents,
             "test",
-            new AgentClock(agent, TimeProvider.System),
+            new AgentClock(TimeProvider.System),
             NullLoggerFactory.Instance
         );
 

@@ -48,6 +48,40 @@ public abstract class CollectorContract : CollectorWorld
     }
 
     [Fact]
+    public async Task A_wait_for_a_journal_ends_with_its_next_entry()
+    {
+        Say(1);
+        await CollectAsync();
+        var end = (await Nodes.ReadAsync("a", null, 10, default)).Last;
+
+        var waiting = Nodes["a"].WaitAsync(end, Timeout.InfiniteTimeSpan, default);
+        Assert.False(waiting.IsCompleted);
+        Say(1);
+
+        await waiting.WaitAsync(Wait.Limit, TimeProvider.System);
+        Assert.True(Nodes["a"].WaitAsync(end, Timeout.InfiniteTimeSpan, default).IsCompleted);
+    }
+
+    [Fact]
+    public async Task A_running_collector_follows_new_entries_and_new_nodes()
+    {
+        using var stop = new CancellationTokenSource();
+        var collector = Collector(Database);
+        Say(1);
+        var running = collector.RunAsync(stop.Token);
+        await Wait.AssertAsync(() => AssertAllOnceAsync());
+
+        Say(1);
+        await Wait.AssertAsync(() => AssertAllOnceAsync());
+        Nodes["b"].Add("joined", "Node b has joined.");
+        collector.Wake();
+
+        await Wait.AssertAsync(async () => Assert.Contains(await EventsAsync(), row => row.Kind == "joined"));
+        await stop.CancelAsync();
+        await running;
+    }
+
+    [Fact]
     public async Task A_released_history_gains_screenshots_and_keeps_its_schema_version_for_a_downgrade()
     {
         await Database.WriteAsync(transaction => transaction.Connection!.ExecuteAsync("DROP TABLE screenshots", transaction: transaction), default);

@@ -40,6 +40,9 @@ internal sealed class NodeJournals(string folder, TimeProvider time) : IJournalS
 
     public Task<JournalPage> ReadAsync(string node, JournalPosition? after, int limit, CancellationToken cancellationToken) => this[node].ReadAsync(after, limit, cancellationToken);
 
+    public Task WaitAsync(string node, JournalPosition after, CancellationToken cancellationToken) =>
+        this[node].WaitAsync(after, EventApi.LongestWait, cancellationToken);
+
     public async ValueTask DisposeAsync()
     {
         foreach (var journal in _journals.Values) await journal.DisposeAsync();

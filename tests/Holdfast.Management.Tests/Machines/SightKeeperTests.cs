@@ -144,7 +144,8 @@ public sealed class SightKeeperTests : IAsyncLifetime
         _opened.Add(database);
         await database.OpenAsync(default);
         var book = new SightBook();
-        return new Owner(book, database, new SightKeeper(book, () => _cluster, database, _time, NullLogger<SightKeeper>.Instance));
+        return new Owner(book, database,
+            new SightKeeper(book, () => _cluster, database, NullLogger<SightKeeper>.Instance));
     }
 
     private sealed record Owner(SightBook Book, RepositoryDatabase Database, SightKeeper Keeper)

@@ -31,7 +31,7 @@ public sealed class EventStreamTests : IAsyncLifetime
     public async Task InitializeAsync()
     {
         _agent = new AgentLink(Path.Combine(_folder.Path, "no-agent.sock"));
-        _follower = new ClusterFollower(_agent, TimeProvider.System);
+        _follower = new ClusterFollower(TimeProvider.System);
         _database = new RepositoryDatabase(new RepositoryOptions { Address = $"sqlite:{_folder.Path}/history.db" }, new Epoch(1, 1), TimeProvider.System, NullLogger<RepositoryDatabase>.Instance);
         await _database.OpenAsync(default);
     }

@@ -13,6 +13,9 @@ internal sealed class DownRoles
 
     private Dictionary<string, TimeSpan> _downSince = [];
 
+    /// <summary>Gets whether a role was down at the last look.</summary>
+    public bool IsWaiting => _downSince.Count > 0;
+
     /// <param name="now">A monotonic time.</param>
     public List<AlertSignal> Observe(ClusterStatus cluster, TimeSpan now)
     {

@@ -31,7 +31,7 @@ public sealed class SamplesTable
     {
         foreach (var sample in samples) await AddAsync(transaction, sample);
         return true;
-    }, cancellationToken);
+    }, isVersioned: false, cancellationToken);
 
     /// <summary>Reads a chart.</summary>
     /// <param name="subject">One job, role or thing; null for all.</param>
