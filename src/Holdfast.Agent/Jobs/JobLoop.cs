@@ -283,7 +283,7 @@ internal sealed partial class JobLoop
     private async Task AdoptAsync(HeldUnit? held)
     {
         await _desk.Spool.DeliverAsync(_abandoned.Token);
-        await _desk.Feed.RefreshAsync(_abandoned.Token);
+        await _desk.Feed.RefreshSharedAsync(_abandoned.Token); // A read for each of 1,000 jobs would stall the store.
         var row = _desk.Feed.Current!.View.Ledgers.TryGetValue(Job, out var ledger) ? ledger.Value.Open : null;
         var attempt = row?.Attempt is { } known && known.Epoch == _owner.Epoch && known.Node == _resource.Node ? known : null;
         var isOurs = held is { ProcessId: > 0 } && held.Tag == attempt?.Nonce;

@@ -32,6 +32,8 @@ public sealed class ClusterFeed(IClusterStore store, INodeClock clock, TimeProvi
     private readonly RecurringSignal _news = new();
     private CancellationTokenSource _resync = new();
     private long _lastNews;
+    private readonly RecurringSignal _sharedReadEnded = new();
+    private (long Begun, long Ended, long Succeeded) _sharedReads;
 
     /// <summary>Gets the present state; null until the first read succeeded.</summary>
     public FeedState? Current { get; private set; }
@@ -104,6 +106,36 @@ public sealed class ClusterFeed(IClusterStore store, INodeClock clock, TimeProvi
         {
             // The watch may have run ahead of this answer meanwhile.
             if (Current is null || (read.StoreId == Current.StoreId && read.Revision >= Position)) Publish(read.StoreId, ViewBuilder.From(read, Current?.View), read.Revision);
+        }
+    }
+
+    /// <summary>As <see cref="RefreshAsync"/>, but many callers share one read that began after their calls.</summary>
+    public async Task RefreshSharedAsync(CancellationToken cancellationToken)
+    {
+        long before, own;
+        lock (_gate) before = _sharedReads.Begun;
+        while (true)
+        {
+            var ended = _sharedReadEnded.Next;
+            lock (_gate)
+            {
+                if (_sharedReads.Succeeded > before) return;
+                own = _sharedReads.Begun == _sharedReads.Ended ? ++_sharedReads.Begun : 0;
+            }
+
+            if (own != 0) break;
+            await ended.WaitAsync(cancellationToken);
+        }
+
+        try
+        {
+            await RefreshAsync(cancellationToken);
+            lock (_gate) _sharedReads.Succeeded = own;
+        }
+        finally
+        {
+            lock (_gate) _sharedReads.Ended = own;
+            _sharedReadEnded.Set();
         }
     }
 

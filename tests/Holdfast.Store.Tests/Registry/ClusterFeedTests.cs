@@ -103,6 +103,45 @@ public sealed class ClusterFeedTests : IAsyncLifetime
     private async Task WriteAsync<T>(string key, T record, System.Text.Json.Serialization.Metadata.JsonTypeInfo<T> type) =>
         await _feed.SeeAsync(await _store.CommitAsync(new([], [new(key, RegistryJson.Encode(record, type))]), None), judged: null, None);
 
+    [Fact]
+    public async Task Callers_share_a_read_but_never_one_that_began_before_them()
+    {
+        await using var slow = new SlowReads(_store);
+        var feed = new ClusterFeed(slow, new StillClock(), new FakeTimeProvider());
+        var first = feed.RefreshSharedAsync(None);
+        await WriteAsync(Lease with { Incarnation = 2 });
+        var others = Enumerable.Range(0, 1000).Select(_ => feed.RefreshSharedAsync(None)).ToList();
+
+        slow.Answer.SetResult();
+        await Task.WhenAll([first, .. others]);
+
+        Assert.Equal((2, 2L), (slow.Reads, feed.Current!.View.Leases[A].Value.Incarnation));
+    }
+
+    private sealed class SlowReads(IClusterStore store) : IClusterStore
+    {
+        public TaskCompletionSource Answer { get; } = new();
+
+        public int Reads { get; private set; }
+
+        public async Task<StoreView> ReadAsync(string prefix, CancellationToken cancellationToken)
+        {
+            Reads++;
+            var view = await store.ReadAsync(prefix, cancellationToken);
+            await Answer.Task;
+            return view;
+        }
+
+        public Task<CommitOutcome> CommitAsync(StoreTransaction transaction, CancellationToken cancellationToken) =>
+            store.CommitAsync(transaction, cancellationToken);
+
+        public IAsyncEnumerable<StoreChange> WatchAsync(
+            string prefix, long afterRevision, CancellationToken cancellationToken) =>
+            store.WatchAsync(prefix, afterRevision, cancellationToken);
+
+        public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+    }
+
     private sealed class StillClock : INodeClock
     {
         public ClockReading Now => default;
