@@ -28,8 +28,8 @@
     - name: Refuse a host that does not answer or belongs to another cluster
       ansible.builtin.assert:
         that: >-
-          (status.stdout | from_json).name == holdfast_cluster if status.rc == 0
-          else (status.stderr | from_json).code == 'node.unconfigured'
+          (status.rc == 0 and (status.stdout | from_json).name == holdfast_cluster)
+          or (status.rc != 0 and (status.stderr | from_json).code == 'node.unconfigured')
         fail_msg: "This host does not answer, or is not in cluster {{ holdfast_cluster }}. {{ status.stderr }}"
         quiet: true
 
@@ -106,7 +106,10 @@
           changed_when: false
 
         - name: Write the secrets that they refer to
-          ansible.builtin.copy: { content: "{{ item.value }}", dest: "{{ directory.path }}/{{ item.key }}", mode: "0600" }
+          ansible.builtin.copy:
+            content: "{{ item.value }}"
+            dest: "{{ directory.path }}/{{ item.key }}"
+            mode: "0600"
           loop: "{{ holdfast_secrets | dict2items }}"
           changed_when: false
           no_log: true
