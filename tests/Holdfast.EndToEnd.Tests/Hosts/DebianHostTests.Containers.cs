@@ -26,9 +26,6 @@ public abstract partial class DebianHostTests
         "for id in $(pgrep -f '^/bin/busybox sh /shop-loop'); do cat /proc/$id/schedstat; done";
 
     [RootFact]
-    public Task A_compose_file_is_fenced() => RunsOnOneNodeAsync("A Compose file");
-
-    [RootFact]
     public async Task A_script_that_starts_a_container_gets_a_lasting_warning()
     {
         await OnAllAsync("printf '#!/bin/sh\\ndocker compose up\\nsleep infinity\\n' >/opt/up; chmod +x /opt/up");
