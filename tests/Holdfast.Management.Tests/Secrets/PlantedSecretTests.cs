@@ -148,7 +148,7 @@ public sealed class PlantedSecretTests(DevService dev) : IClassFixture<DevServic
         while (await reader.ReadLineAsync() is { } line && line != ": ")
         {
             text += line + "\n";
-            if (path == "v1/watch")
+            if (path is "v1/watch" or "v1/feed")
                 break;
         }
 
