@@ -63,14 +63,12 @@ internal static class ClosingSteps
     )
     {
         var cluster = await context.ConnectAsync(clusterId, token);
-        var forks = (await cluster.CallAsync(DisasterRecoveryApi.GetLayout, token)).Forks;
-        if (forks?.Count >= RecoveryFork.MostKept)
+        if ((await cluster.CallAsync(DisasterRecoveryApi.RecordFork, fork, token)).Dropped is { } dropped)
             context.Warn(
                 $"The cluster keeps {RecoveryFork.MostKept} forks, so it drops the one of "
-                    + $"{Phrases.Instant(forks[0].At)}. If that recovery's data has had no backup since, a later "
+                    + $"{Phrases.Instant(dropped.At)}. If that recovery's data has had no backup since, a later "
                     + "recovery may choose a snapshot that it rejected."
             );
-        await cluster.CallAsync(DisasterRecoveryApi.RecordFork, fork, token);
     }
 
     private static async Task StartBackupsAsync(

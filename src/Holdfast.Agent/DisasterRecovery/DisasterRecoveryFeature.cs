@@ -138,7 +138,7 @@ internal sealed class DisasterRecoveryFeature(
         }
     }
 
-    private async Task<string> RecordForkAsync(HttpContext http, RecoveryFork request)
+    private async Task<RecordedFork> RecordForkAsync(HttpContext http, RecoveryFork request)
     {
         if (
             request.Items is not { Count: > 0 and <= MostForkedItems }
@@ -154,10 +154,10 @@ internal sealed class DisasterRecoveryFeature(
         // The clock that dated a snapshot may have been ahead.
         var now = node.Time.GetUtcNow();
         var fork = new RecoveryFork(request.Items, request.Point < now ? request.Point : now) { At = now };
-        await operations.Cluster.RecordForkAsync(fork, http.RequestAborted);
+        var dropped = await operations.Cluster.RecordForkAsync(fork, http.RequestAborted);
         var message = $"A recovery took {Plural.Of(fork.Items.Count, "item")} back to {fork.Point.UtcDateTime:u}.";
         node.Journal.Add("recovery.forked", message);
-        return message;
+        return new(dropped);
     }
 
     private async Task<string> HoldAsync(HttpContext http, WriteBackOrder order)

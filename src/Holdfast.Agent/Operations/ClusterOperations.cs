@@ -382,8 +382,20 @@ internal sealed class ClusterOperations(NodeName self, ClusterRegistry registry,
     }
 
     /// <exception cref="HoldfastException">Code <c>format.not-yet</c>.</exception>
-    public Task RecordForkAsync(RecoveryFork fork, CancellationToken cancellationToken) =>
-        UpdateSettingsAsync(settings => settings.WithForks([fork]), cancellationToken);
+    /// <returns>The oldest fork, if it was dropped to make room.</returns>
+    public async Task<RecoveryFork?> RecordForkAsync(RecoveryFork fork, CancellationToken cancellationToken)
+    {
+        RecoveryFork? dropped = null;
+        await UpdateSettingsAsync(Add, cancellationToken);
+        return dropped;
+
+        ClusterSettings Add(ClusterSettings settings)
+        {
+            var next = settings.WithForks([fork]);
+            dropped ??= settings.Forks?.Except(next.Forks!).FirstOrDefault();
+            return next;
+        }
+    }
 
     private async Task UpdateSettingsAsync(Func<ClusterSettings, ClusterSettings> change, CancellationToken cancellationToken)
     {

@@ -63,7 +63,7 @@ public static class DisasterRecoveryApi
             IsAudited = false,
         };
 
-    public static Contract<RecoveryFork, Done> RecordFork =>
+    public static Contract<RecoveryFork, RecordedFork> RecordFork =>
         new(Node, "POST /forks", Configures, [], "Records that a recovery went back to an earlier time.");
 
     public static Contract<WriteBackOrder, Done> HoldRole =>

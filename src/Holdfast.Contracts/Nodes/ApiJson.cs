@@ -47,6 +47,7 @@ namespace Holdfast.Contracts.Nodes;
 [JsonSerializable(typeof(MoveRequest))]
 [JsonSerializable(typeof(AcceptDataRequest))]
 [JsonSerializable(typeof(Cluster.Settings.RecoveryFork))]
+[JsonSerializable(typeof(DisasterRecovery.RecordedFork))]
 [JsonSerializable(typeof(Vms.VmStatus))]
 [JsonSerializable(typeof(Vms.VmResizeRequest))]
 [JsonSerializable(typeof(MaintenanceRequest))]

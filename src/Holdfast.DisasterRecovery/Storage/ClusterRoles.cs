@@ -91,7 +91,13 @@ internal sealed class ClusterRoles(IClusterClient cluster, DisasterRecoveryConte
         var names = roles.Distinct().ToList();
         foreach (var role in names)
             await cluster.CallAsync(RoleApi.Stop.At(role), cancellationToken);
-        foreach (var role in names)
+        await WaitUntilStoppedAsync(names, cancellationToken);
+    }
+
+    /// <exception cref="HoldfastException">Code <c>role.overruled</c>: one of them is set to online.</exception>
+    public async Task WaitUntilStoppedAsync(IEnumerable<string> roles, CancellationToken cancellationToken)
+    {
+        foreach (var role in roles)
             await new RoleWatch(context, cluster).UntilAsync(role, IsStopped, cancellationToken);
     }
 

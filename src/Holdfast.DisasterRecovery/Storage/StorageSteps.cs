@@ -11,6 +11,9 @@ internal sealed class StorageSteps(RecoveryPlan plan)
 {
     private readonly List<StandIn> _standIns = PlanParameters.Volumes.Read(plan, StorageJson.Default.StandIn);
 
+    // Whether this run has seen the roles stop. A resumed run must ask the cluster again.
+    private bool _hasSeenStop;
+
     private List<string> Roles => [.. _standIns.Select(one => one.Volume.Role).Distinct()];
 
     /// <summary>The roles that were set to online when the plan was made.</summary>
@@ -105,6 +108,8 @@ internal sealed class StorageSteps(RecoveryPlan plan)
 
     private async Task<bool> AreStoppedAsync(DisasterRecoveryContext context, CancellationToken cancellationToken)
     {
+        if (_hasSeenStop)
+            return true;
         var cluster = await context.ConnectAsync(plan.ClusterId, cancellationToken);
         var roles = await cluster.CallAsync(RoleApi.List, cancellationToken);
         return roles.Where(role => Roles.Contains(role.Name)).All(role => role.Desired == DesiredState.Offline);
@@ -116,17 +121,25 @@ internal sealed class StorageSteps(RecoveryPlan plan)
     private async Task SwitchAsync(DisasterRecoveryContext context, CancellationToken cancellationToken)
     {
         var cluster = await ClusterRoles.ConnectAsync(context, plan.ClusterId, cancellationToken);
+
+        // The targets are starting meanwhile.
+        var (first, disk) = await cluster.ReadDiskAsync(_standIns[0].Volume, cancellationToken);
         await new ClusterRoles(context.LocalAgent!, context).StartAsync(
             _standIns.Select(one => one.Name),
             cancellationToken
         );
-        if (!await IsSwitchedAsync(cluster, cancellationToken))
+        if (disk.Device != _standIns[0].Url)
         {
             List<(LayoutVolume, DiskDeclaration)> disks = [];
             foreach (var one in _standIns)
                 disks.Add((one.Volume, await new StandInTarget(context, one).OfferAsync(cluster, cancellationToken)));
-            await cluster.StopAsync(Roles, cancellationToken);
+
+            // Somebody may have started a role since the first step.
+            foreach (var role in Roles.Where(one => one != first.Name || first.Desired != DesiredState.Offline))
+                await cluster.Api.CallAsync(RoleApi.Stop.At(role), cancellationToken);
+            await cluster.WaitUntilStoppedAsync(Roles, cancellationToken);
             await cluster.DeclareAsync(disks, dryRun: false, cancellationToken);
+            _hasSeenStop = true;
         }
 
         await DeleteDiscardedAsync(context, cancellationToken);

@@ -54,7 +54,7 @@ internal sealed class FakeCluster
                 Volumes = [new("db", "data", Declared.Device, "/srv/db") { IsUnused = Roles.IsDeviceUnused }],
             }
         );
-        Client.Command(DisasterRecoveryApi.RecordFork, (_, fork) => RecordFork(fork));
+        Client.Map(DisasterRecoveryApi.RecordFork, (_, fork) => RecordFork(fork));
         Client.Query(JobApi.Run, RunJob);
         Client.Query(JobApi.List, _ => Jobs.Select(DescribeJob).ToList());
         Client.Command(JobApi.Pause, (name, _) => PausedJobs.Add(Roles.Find(name).Name.Value));
@@ -106,10 +106,11 @@ internal sealed class FakeCluster
 
     private static JobInfo DescribeJob(string name) => new(name, "command", "", default, "", null, null, null, null);
 
-    private void RecordFork(RecoveryFork fork)
+    private RecordedFork RecordFork(RecoveryFork fork)
     {
         Assert.False(Roles.IsRunning("db"), "A fork would abandon the backups of a role that runs.");
         Forks.Add(fork);
+        return new(Forks.Count > RecoveryFork.MostKept ? Forks[0] : null);
     }
 
     private JobRunAnswer RunJob(string name)

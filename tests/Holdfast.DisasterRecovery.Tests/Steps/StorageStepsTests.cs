@@ -41,6 +41,20 @@ public sealed class StorageStepsTests(StepVault vault) : IClassFixture<StepVault
     }
 
     [Fact]
+    public async Task A_role_that_was_started_before_the_switch_is_stopped_again()
+    {
+        using var harness = new StepHarness(vault);
+        await harness.CrashAfterAsync(harness.Plans.ForStorage(), "serve:db/data");
+        harness.Cluster.Roles.Start("db");
+        harness.LetClusterRun();
+
+        await harness.RunAsync(harness.Plans.ForStorage());
+
+        Assert.Equal(FakeCluster.Device, harness.Cluster.Declared.Replaces);
+        Assert.Single(harness.Cluster.Forks);
+    }
+
+    [Fact]
     public async Task A_recovery_warns_of_the_fork_that_the_cluster_forgets()
     {
         List<string> warnings = [];
