@@ -83,7 +83,10 @@ public sealed class BusyDiskTests(ThreeNodesWithDisk lab) : IClassFixture<ThreeN
         );
         await A.ShellAsync("umount --recursive /srv/orders/jail");
         await lab.OnlineAsync("orders", B);
-        Assert.Contains("Unmounted /srv/orders/single", await Cluster.CommandAsync(A, "events", "--json"));
+        Assert.Contains(
+            "Unmounted /srv/orders/single, which was mounted below /srv/orders. Its files were only in memory",
+            await Cluster.CommandAsync(A, "events", "--json")
+        );
     }
 
     [ClusterFact]

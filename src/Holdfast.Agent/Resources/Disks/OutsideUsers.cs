@@ -94,8 +94,13 @@ internal sealed class OutsideUsers(MountedFileSystem mount, RoleSpec role, TimeP
         foreach (var single in all.Where(one => !MayBeManaged(one) && !all.Exists(other => AreNested(one, other))))
         {
             if (await isNeeded() && await TryRunAsync("umount", "--lazy", "--", single.Target))
-                report($"Unmounted {single.Target}, which was mounted below {mount.Target}.");
+                report($"Unmounted {single.Target}, which was mounted below {mount.Target}.{DescribeLoss(single)}");
         }
+
+        static string DescribeLoss(MountedFileSystem one) =>
+            one.FileSystem is "tmpfs" or "ramfs"
+                ? " Its files were only in memory, and are lost unless it is also mounted elsewhere."
+                : "";
 
         static bool AreNested(MountedFileSystem one, MountedFileSystem other) =>
             one.Id != other.Id
