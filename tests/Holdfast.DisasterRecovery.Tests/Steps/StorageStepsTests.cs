@@ -46,7 +46,6 @@ public sealed class StorageStepsTests(StepVault vault) : IClassFixture<StepVault
         using var harness = new StepHarness(vault);
         await harness.CrashAfterAsync(harness.Plans.ForStorage(), "serve:db/data");
         harness.Cluster.Roles.Start("db");
-        harness.LetClusterRun();
 
         await harness.RunAsync(harness.Plans.ForStorage());
 
