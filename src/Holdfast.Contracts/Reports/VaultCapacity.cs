@@ -15,6 +15,9 @@ public sealed record VaultCapacity(
     string? Note = null
 )
 {
+    /// <summary>Gets the size of the file system that it is on; null if that is unknown.</summary>
+    public long? TotalBytes { get; init; }
+
     /// <summary>Gets the whole days that the free space lasts; null if that is unknown or the vault is not growing.</summary>
     public long? DaysUntilFull =>
         FreeBytes == 0 ? 0

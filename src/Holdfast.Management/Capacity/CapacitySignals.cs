@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using Holdfast.Contracts.Alerts;
+using Holdfast.Contracts.Formatting;
 using Holdfast.Contracts.Reports;
 using Holdfast.Management.Alerts;
 
@@ -38,7 +39,7 @@ internal static class CapacitySignals
             var before = open.FirstOrDefault(signal => signal.Subject == subject);
             if (vault is not { SizeBytes: { } size, FreeBytes: { } free })
                 return vault.SizeBytes is null ? before : null;
-            var total = Math.Max(1.0, (double)size + free);
+            var total = Math.Max(1.0, vault.TotalBytes ?? (double)size + free);
             var value = 100 * Math.Max(0, free - ((double)(vault.BytesPerDay ?? 0) * DaysAhead)) / total;
             if (!isTrendRead(vault.Name) && before?.Value < value)
                 return before;
@@ -50,7 +51,7 @@ internal static class CapacitySignals
                 Subject = subject,
                 Value = value,
                 Sentence = string.Create(culture, $"{name} has {100 * free / total:0.#} % free.{forecast}"),
-                Because = string.Create(culture, $"It holds {size / 1e9:0.0} GB, and {free / 1e9:0.0} GB are free."),
+                Because = $"It holds {SizeText.Format(size)}, and its free space is {SizeText.Format(free)}.",
                 Hint = hint,
             };
         }

@@ -93,7 +93,10 @@ internal sealed partial class CapacityWatch(
                 new(LookKind.Usage),
                 cancellationToken
             );
-            _unsaved[vault.Name] = result = new(vault.Name, time.GetUtcNow(), usage.SizeBytes, usage.FreeBytes);
+            _unsaved[vault.Name] = result = new(vault.Name, time.GetUtcNow(), usage.SizeBytes, usage.FreeBytes)
+            {
+                TotalBytes = usage.TotalBytes,
+            };
         }
         catch (Exception error) when (!cancellationToken.IsCancellationRequested)
         {

@@ -1,3 +1,4 @@
+using Holdfast.Cluster.Jobs;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Management.Alerts;
@@ -291,10 +292,12 @@ internal sealed class ServiceParts : IAsyncDisposable
         foreach (var run in collected.Runs)
         {
             _follower.Tell(StreamEvent.Of("operation", run.Row, RestJson.Default.OperationRow));
+            // An attempt that is retried may have failed for lack of space.
+            if (run.Row is { Vault: { } vault } and ({ Ended: not null } or { Status: RunStatus.Retrying }))
+                _capacity.MarkUsed(vault);
             if (run.Row.Ended is null) continue;
             _work.Tell(run.Row.Job);
             _coverage.MarkOutdated();
-            if (run.Row.Vault is { } vault) _capacity.MarkUsed(vault);
         }
 
         _scheduler.Notify();

@@ -116,8 +116,8 @@ public sealed class CachingBackend(IVaultBackend inner, string folder, long budg
     public bool ReleaseReserve() => inner.ReleaseReserve();
 
     /// <inheritdoc/>
-    public Task<long?> FreeBytesAsync(CancellationToken cancellationToken) =>
-        inner.FreeBytesAsync(cancellationToken);
+    public Task<StorageSpace?> SpaceAsync(CancellationToken cancellationToken) =>
+        inner.SpaceAsync(cancellationToken);
 
     /// <inheritdoc/>
     public Task<int> RemoveLeftoversAsync(DateTimeOffset writtenBefore, CancellationToken cancellationToken) => inner.RemoveLeftoversAsync(writtenBefore, cancellationToken);

@@ -142,9 +142,13 @@ public sealed class DirectoryBackend : IVaultBackend
     public bool ReleaseReserve() => RootDrop.WithRootFiles(_reserve.Release);
 
     /// <inheritdoc/>
-    public Task<long?> FreeBytesAsync(CancellationToken cancellationToken) =>
+    public Task<StorageSpace?> SpaceAsync(CancellationToken cancellationToken) =>
         // Some FUSE file systems report zero for all sizes.
-        Run(() => new DriveInfo(Location) is { TotalSize: > 0 } disk ? disk.AvailableFreeSpace : (long?)null, cancellationToken);
+        Run(
+            () => new DriveInfo(Location) is { TotalSize: > 0 and var total } disk
+                ? new StorageSpace(disk.AvailableFreeSpace, total)
+                : null,
+            cancellationToken);
 
     /// <inheritdoc/>
     public Task<int> RemoveLeftoversAsync(DateTimeOffset writtenBefore, CancellationToken cancellationToken) =>

@@ -60,8 +60,8 @@ public interface IVaultBackend : IAsyncDisposable
     /// <summary>The length of a file in bytes, or null when there is none.</summary>
     Task<long?> LengthAsync(VaultFile file, CancellationToken cancellationToken);
 
-    /// <summary>The space that is left for the vault, or null if the storage does not report it.</summary>
-    Task<long?> FreeBytesAsync(CancellationToken cancellationToken) => Task.FromResult<long?>(null);
+    /// <summary>The size and free space of its storage, or null if that does not report them.</summary>
+    Task<StorageSpace?> SpaceAsync(CancellationToken cancellationToken) => Task.FromResult<StorageSpace?>(null);
 
     /// <summary>Removes a file; one that is gone already is no error.</summary>
     Task RemoveAsync(VaultFile file, CancellationToken cancellationToken);

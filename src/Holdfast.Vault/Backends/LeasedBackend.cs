@@ -53,7 +53,7 @@ internal sealed class LeasedBackend(IVaultBackend inner, NodeLease lease) : IVau
     public Task<long?> LengthAsync(VaultFile file, CancellationToken cancellationToken) =>
         inner.LengthAsync(file, cancellationToken);
 
-    public Task<long?> FreeBytesAsync(CancellationToken cancellationToken) => inner.FreeBytesAsync(cancellationToken);
+    public Task<StorageSpace?> SpaceAsync(CancellationToken cancellationToken) => inner.SpaceAsync(cancellationToken);
 
     public ValueTask DisposeAsync() => inner.DisposeAsync();
 }

@@ -74,8 +74,8 @@ public sealed class LimitedBackend : IVaultBackend
     public bool ReleaseReserve() => _inner.ReleaseReserve();
 
     /// <inheritdoc/>
-    public Task<long?> FreeBytesAsync(CancellationToken cancellationToken) =>
-        _inner.FreeBytesAsync(cancellationToken);
+    public Task<StorageSpace?> SpaceAsync(CancellationToken cancellationToken) =>
+        _inner.SpaceAsync(cancellationToken);
 
     /// <inheritdoc/>
     public Task<int> RemoveLeftoversAsync(DateTimeOffset writtenBefore, CancellationToken cancellationToken) => _inner.RemoveLeftoversAsync(writtenBefore, cancellationToken);

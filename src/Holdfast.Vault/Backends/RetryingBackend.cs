@@ -111,8 +111,8 @@ public sealed class RetryingBackend(IVaultBackend inner, RetryOptions options, T
     public bool ReleaseReserve() => inner.ReleaseReserve();
 
     /// <inheritdoc/>
-    public Task<long?> FreeBytesAsync(CancellationToken cancellationToken) =>
-        AgainAsync(() => inner.FreeBytesAsync(cancellationToken), cancellationToken);
+    public Task<StorageSpace?> SpaceAsync(CancellationToken cancellationToken) =>
+        AgainAsync(() => inner.SpaceAsync(cancellationToken), cancellationToken);
 
     /// <inheritdoc/>
     public Task<int> RemoveLeftoversAsync(DateTimeOffset writtenBefore, CancellationToken cancellationToken) =>

@@ -83,10 +83,13 @@ public sealed class SftpBackend : IVaultBackend
     public Task<long?> LengthAsync(VaultFile file, CancellationToken cancellationToken) =>
         QueryAsync(file, client => _tree.LengthAsync(client, file), cancellationToken);
 
-    public Task<long?> FreeBytesAsync(CancellationToken cancellationToken) =>
+    public Task<StorageSpace?> SpaceAsync(CancellationToken cancellationToken) =>
         QueryAsync(
             VaultFile.Config,
-            async client => (long?)(await client.StatFileSystemAsync(_tree.Layout.Root))?.FreeBytes,
+            async client =>
+                await client.StatFileSystemAsync(_tree.Layout.Root) is { } disk
+                    ? new StorageSpace((long)disk.FreeBytes, (long)disk.TotalBytes)
+                    : null,
             cancellationToken
         );
 

@@ -185,7 +185,7 @@ internal sealed class SftpClient(SftpSession session, SemaphoreSlim? handles, Ca
     }
 
     /// <summary>Returns the state of a file system, or null if the server does not tell.</summary>
-    public async Task<(double FreeBytes, bool IsReadOnly)?> StatFileSystemAsync(string path)
+    public async Task<(double FreeBytes, double TotalBytes, bool IsReadOnly)?> StatFileSystemAsync(string path)
     {
         if (!session.Supports(StatVfs))
             return null;
@@ -194,14 +194,16 @@ internal sealed class SftpClient(SftpSession session, SemaphoreSlim? handles, Ca
 
         // The fields of struct statvfs, in order.
         var fields = Enumerable.Range(0, 10).Select(_ => reply.ReadUInt64()).ToArray();
-        var (blockSize, freeBlocks, inodes, freeInodes, flags) = (
+        var (blockSize, blocks, freeBlocks, inodes, freeInodes, flags) = (
             fields[1],
+            fields[2],
             fields[4],
             fields[5],
             fields[7],
             fields[9]
         );
-        return (inodes > 0 && freeInodes == 0 ? 0 : (double)blockSize * freeBlocks, (flags & 1) != 0);
+        var free = inodes > 0 && freeInodes == 0 ? 0 : (double)blockSize * freeBlocks;
+        return (free, (double)blockSize * blocks, (flags & 1) != 0);
     }
 
     /// <summary>Works with a handle that was opened for reading, and releases it.</summary>

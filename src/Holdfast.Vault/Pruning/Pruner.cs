@@ -122,7 +122,7 @@ public sealed class Pruner(VaultRepository vault, TimeProvider time, IProgress<P
 
     // The other half is for the backups that run meanwhile.
     private async Task<long> RoomAsync(CancellationToken token) =>
-        (await vault.Backend.FreeBytesAsync(token) ?? long.MaxValue) / 2;
+        ((await vault.Backend.SpaceAsync(token))?.FreeBytes ?? long.MaxValue) / 2;
 
     // Backups write packs, then index files, then the snapshot. Listing in reverse order covers every snapshot.
     private async Task<PreparedPrune> PlanAsync(

@@ -68,7 +68,8 @@ internal static class VaultListings
                 size += file.Length;
         }
 
-        return new(size, await backend.FreeBytesAsync(stop));
+        var space = await backend.SpaceAsync(stop);
+        return new(size, space?.FreeBytes, space?.TotalBytes);
     }
 
     private static IVaultBackend ConnectUncached(VaultTarget vault, HelperContext context) =>

@@ -26,6 +26,10 @@ public sealed class CapacitySignalsTests
     }
 
     [Fact]
+    public void A_small_vault_on_a_disk_that_other_files_fill_is_nearly_full() =>
+        Assert.Equal(2, Assert.Single(Of([new("nas", null, 1, 20) { TotalBytes = 1000 }])).Value);
+
+    [Fact]
     public void Storage_that_reports_no_free_space_raises_nothing() => Assert.Empty(Of([new("s3", null, 1000)]));
 
     [Fact]

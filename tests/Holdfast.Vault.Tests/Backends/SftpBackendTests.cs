@@ -30,7 +30,9 @@ public sealed class SftpBackendTests(SshServer server) : BackendContract, IClass
         var free = new DriveInfo(_scratch.Path).AvailableFreeSpace;
 
         // Other tests write to the same disk.
-        Assert.InRange(await Backend.FreeBytesAsync(Never) ?? -1, free / 2, free * 2);
+        var space = await Backend.SpaceAsync(Never);
+        Assert.InRange(space!.FreeBytes, free / 2, free * 2);
+        Assert.InRange(space.TotalBytes, space.FreeBytes + 1, long.MaxValue);
     }
 
     protected override Task<IVaultBackend> OpenAsync() => Task.FromResult(Open("-F", server["config"]));

@@ -74,7 +74,7 @@ public sealed record LocalAgentRequest(string RunDirectory);
 public sealed record ServerAddress(string Name, string Engine, string Data, string? Socket, string? User);
 
 /// <param name="FreeBytes">Null if the storage does not report it.</param>
-public sealed record VaultUsage(long SizeBytes, long? FreeBytes);
+public sealed record VaultUsage(long SizeBytes, long? FreeBytes, long? TotalBytes = null);
 
 public sealed record StatisticsLine(
     int Snapshots,
