@@ -52,7 +52,11 @@ internal sealed partial class AlertWatch(AgentLink agent, AlertService alerts, C
         var recovering = _recovering.Observe(cluster, alerts.State.Alerts.Values, time.GetElapsedTime(0));
         var signals = ClusterSignals.Of(cluster, failures, IsBound)
             .AddRange(_down.Observe(cluster, time.GetElapsedTime(0))).AddRange(recovering);
-        await TellAsync(ClusterSignals.Source, signals, cancellationToken);
+        var observed = new AlertInput.Observed(ClusterSignals.Source, signals)
+        {
+            OutcomeOf = signal => ClusterSignals.OutcomeOf(signal, cluster),
+        };
+        await alerts.TellAsync(observed, cancellationToken);
         var guests = VmSignals.Of(cluster.Roles, hasOwnTriggers: true);
         if (!guests.IsEmpty && !await format.IsReachedAsync(cancellationToken, VmSignals.SinceFormat)) guests = VmSignals.Of(cluster.Roles, hasOwnTriggers: false);
         await TellAsync(VmSignals.Source, guests, cancellationToken);

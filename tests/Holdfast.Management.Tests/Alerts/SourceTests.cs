@@ -85,6 +85,22 @@ public sealed class SourceTests
         Assert.DoesNotContain(ClusterSignals.Of(cluster, null, _ => false), signal => signal.Trigger == AlertTrigger.RedundancyLost);
     }
 
+    [Theory]
+    [InlineData(DesiredState.Offline, false, "deleted")]
+    [InlineData(DesiredState.Online, true, "deleted")]
+    [InlineData(DesiredState.Online, false, null)]
+    public void Stopping_a_failed_role_does_not_resolve_its_alert(DesiredState desired, bool stopped, string? outcome)
+    {
+        var cluster = Cluster(Node("a", "up"));
+        var role = cluster.Roles[0];
+        var failed = cluster with { Roles = [role with { State = "failed" }] };
+        var signal = Assert.Single(ClusterSignals.Of(failed, null, _ => false));
+
+        var later = cluster with { Roles = [role with { Desired = desired }], Stopped = stopped };
+
+        Assert.Equal(outcome, ClusterSignals.OutcomeOf(signal, later)?.Word);
+    }
+
     [Fact]
     public void A_role_that_an_operators_word_brings_back_is_not_without_a_second_place()
     {

@@ -24,6 +24,14 @@ public static class ClusterSignals
             .. VolumeSignals.Of(cluster.ClusterVolumes ?? []),
             .. failures is null ? [] : Redundancy(cluster, failures, isBound)];
 
+    /// <summary>Why a role's signal has gone although the role does not run; otherwise null.</summary>
+    public static AlertOutcome? OutcomeOf(AlertSignal signal, ClusterStatus cluster) =>
+        signal.Trigger is AlertTrigger.RoleFailed or AlertTrigger.RedundancyLost
+        && cluster.Roles.FirstOrDefault(one => signal.Subject == $"role:{one.Name}") is { } role
+        && (role.Desired == DesiredState.Offline || cluster.Stopped)
+            ? AlertOutcome.Deleted
+            : null;
+
     private static IEnumerable<AlertSignal> Nodes(ClusterStatus cluster)
     {
         foreach (var node in cluster.Nodes)
