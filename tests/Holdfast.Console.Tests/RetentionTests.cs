@@ -71,7 +71,7 @@ public sealed class RetentionTests(Browser browser) : IAsyncLifetime
         await _window.Page.GetByText("Adopt…").ClickAsync();
         await Expect(Dialog).ToContainTextAsync("Adopt 3 snapshots");
         await ConfirmAsync("retention-adopt", "Adopt");
-        await _window.SeesAsync("Every snapshot is under a retention rule.");
+        await _window.SeesAsync("Every snapshot of this cluster is under a retention rule.");
 
         await DeletePolicyAsync("gold");
         await _window.GoAsync("/unmanaged-snapshots", "Unmanaged snapshots");
@@ -81,7 +81,7 @@ public sealed class RetentionTests(Browser browser) : IAsyncLifetime
         await ConfirmAsync("retention-expire", "Expire");
 
         await _window.SeesAsync("Forgot 3 snapshots");
-        await _window.SeesAsync("Every snapshot is under a retention rule.");
+        await _window.SeesAsync("Every snapshot of this cluster is under a retention rule.");
         Assert.Empty(_window.Faults);
     }
 

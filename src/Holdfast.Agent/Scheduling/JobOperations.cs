@@ -107,7 +107,7 @@ internal sealed class JobOperations(LocalNode local, ClusterOperations operation
         return new JobRunAnswer(run, message)
         {
             HasBegun = hasBegun,
-            Warning = WhyHeld(operations.Situation().View, name) is { } held ? $"The run waits: {name} is {held}." : null,
+            Warning = WhyRunWaits(operations.Situation().View, name),
         };
 
         LedgerVerdict Request(JobLedger ledger)
@@ -185,6 +185,17 @@ internal sealed class JobOperations(LocalNode local, ClusterOperations operation
         var colocated = view.Roles[job.Name].Value.Affinity.Where(other => other.Required).Select(other => other.Role);
         info = info with { Zone = resource.Text("zone"), With = colocated.Select(role => role.Value).FirstOrDefault() };
         return PolicyJobNames.Annotate(info, resource, view);
+    }
+
+    private string? WhyRunWaits(ClusterView view, RoleName name)
+    {
+        if (WhyHeld(view, name) is { } held) return $"The run waits: {name} is {held}.";
+        var (job, _) = Require(view, name);
+        var (now, calendars) = (time.GetUtcNow(), JobSurroundingsReading.Of(view, job, null).Calendars);
+        return job.Hours is not { } hours || hours.IsOpen(now, calendars) ? null
+            : hours.NextChange(now, calendars) is { } opens
+                ? $"The run waits until {opens.UtcDateTime:u}, because of the job's window or blackout."
+            : "The run waits: the job's window and blackout never let it run.";
     }
 
     private static string? WhyHeld(ClusterView view, RoleName job) =>

@@ -10,7 +10,7 @@ public static partial class SecretText
     public const string Masked = "***masked***";
 
     public const string MaskedValueProblem =
-        $"contains {Masked}, which is shown instead of a secret below admin access. Enter the real value.";
+        $"contains {Masked}, which stands for a hidden secret. Enter the real value.";
 
     private const string Keyword =
         "(?:passw|passphrase|secret|token|community|credential|signature|requirepass|(?<![a-z])(?:pass|pwd|sig)(?![a-z])"

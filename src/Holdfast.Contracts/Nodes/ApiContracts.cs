@@ -244,7 +244,12 @@ public sealed record ObjectChange(string Kind, string Name, string Action, IRead
 
 /// <summary>One policy's change.</summary>
 /// <param name="Action">create, update, delete or unchanged.</param>
-public sealed record PolicyChange(string Policy, string Action);
+public sealed record PolicyChange(string Policy, string Action)
+{
+    /// <summary>Gets the keys that an update changes; null for other actions.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<FieldChange>? Fields { get; init; }
+}
 
 /// <summary>One calendar's change.</summary>
 /// <param name="Action">create, update, delete or unchanged.</param>

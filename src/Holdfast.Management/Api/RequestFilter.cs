@@ -5,6 +5,7 @@ using Holdfast.Cluster.Nodes;
 using Holdfast.Configuration.Secrets;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Policies;
+using Holdfast.Contracts.Settings;
 using Holdfast.Hosting;
 using Microsoft.AspNetCore.Http;
 
@@ -39,9 +40,11 @@ internal static class RequestFilter
             throw RequestValidator.Invalid("The request body must be a JSON object.");
 
         // An operator's preview may repeat what the operator has read; it stores nothing.
+        // Configuration files are checked by their readers, which can name the line.
+        var values = type.Type == typeof(ConfigurationRequest) ? fields["secrets"] : fields;
         if (
             operation.Level == AccessLevel.Admin
-            && fields.ToJsonString().Contains(SecretText.Masked, StringComparison.Ordinal)
+            && values?.ToJsonString().Contains(SecretText.Masked, StringComparison.Ordinal) == true
         )
             throw RequestValidator.Invalid($"The request {SecretText.MaskedValueProblem}");
 

@@ -15,7 +15,10 @@ internal static class ApprovalRules
     {
         RequireWaiting(approval, now);
         if (by.Level < AccessLevel.Admin) throw new HoldfastException(ErrorKind.Forbidden, "access.denied", $"Approving requires admin access, but {by.Name} has {by.Level.ToString().ToLowerInvariant()} access.", "Another administrator can approve it.");
-        if (by.Is(approval.Principal)) throw new HoldfastException(ErrorKind.Forbidden, "approval.own", $"{by.Principal} cannot approve their own request.", "Another administrator has to approve it.");
+        if (by.Is(approval.Principal))
+            throw new HoldfastException(
+                ErrorKind.Forbidden, "approval.own", $"{by.Principal} cannot approve their own request.",
+                "Another administrator has to approve it. A token's request counts as that of its creator.");
         if (!by.HasEyes) throw new HoldfastException(ErrorKind.Forbidden, "approval.no-person", $"{by.Name} is not a user and cannot approve requests.", "An administrator who is signed in can approve it.");
         if (digest != approval.Digest) throw new HoldfastException(ErrorKind.Conflict, "approval.other-request", "digest: does not match the request.", "Review the request with GET /api/v1/approvals/ID and send its digest.");
         return approval with { State = ApprovalState.Running, DecidedBy = by.Name, DecidedAt = now };

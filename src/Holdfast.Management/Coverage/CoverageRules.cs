@@ -359,7 +359,7 @@ internal sealed class CoverageRules
     }
 
     private string WhyNoRestorePoint(DataItem item, List<Source> sources) =>
-        sources.Count > 0 ? $"It has no usable restore point. {WhyNewestIsUnusable(item, sources)}"
+        sources.Count > 0 ? $"None of its backups can be used. {WhyNewestIsUnusable(item, sources)}"
         : _input.Vaults.Any(vault => vault.Problem is not null) ? "It has no backup in the vaults that could be listed."
         : "It has no backup.";
 

@@ -73,6 +73,7 @@ internal sealed class VaultLister(
         if (
             _listings.GetValueOrDefault(source.Location) is not { } last
             || !last.Source.Access.SequenceEqual(source.Access)
+            || (Unreachable(source) is not null && !IsOnlySlow(source)) // So that it is listed as soon as it returns.
         )
             return true;
         var age = time.GetElapsedTime(last.Started);

@@ -59,11 +59,11 @@ internal sealed record PolicyBatch(ImmutableArray<Policy> Policies, ImmutableArr
     /// <param name="present">Those that there are.</param>
     public IReadOnlyList<PolicyChange> Changes(ImmutableArray<Policy> present) =>
     [
-        .. Policies.Select(policy => new PolicyChange(
-            policy.Name,
-            Stored(present, policy) is not { } before ? "create"
-            : PolicyText.Write(before) == PolicyText.Write(policy with { Revision = null }) ? "unchanged"
-            : "update")),
+        .. Policies.Select(policy =>
+            Stored(present, policy) is not { } before ? new PolicyChange(policy.Name, "create")
+            : PolicyText.Write(before) == PolicyText.Write(policy with { Revision = null })
+                ? new(policy.Name, "unchanged")
+            : new(policy.Name, "update") { Fields = PolicyDiff.Between(before, policy) }),
     ];
 
     private IEnumerable<string> Declarations =>

@@ -65,6 +65,7 @@ public static class PolicyCompiler
         warnings.AddRange(VaultOverlap.Warnings(things, vaults.Where(vault => named.Contains(vault.Name)), inventory));
         warnings.AddRange(PolicyAdvice.OfCopies(policy, own, things));
         var nodes = inventory.Nodes.Where(node => node.RunsJobs).Select(node => new NodeName(node.Name)).ToList();
+        warnings.AddRange(PolicyAdvice.OfPlacement(policy, own, nodes));
         var jobs = new SortedDictionary<string, PolicyJob>(StringComparer.Ordinal);
         foreach (var vault in own)
         {

@@ -58,9 +58,12 @@ internal sealed class PolicyRunner(
         if (policy.Fleet is not null && item is null)
             warnings.Add($"The fleet items were not started. {FleetHint}");
         var begun = runs.Count(run => run.HasBegun);
+        var queued = runs.Count(run => run.Run is not null) - begun;
         return new(
-            $"Policy {name} has queued {Plural.Of(runs.Count(run => run.Run is not null) - begun, "backup")}"
-                + (begun == 0 ? "." : $", and continues {begun} that had already begun."),
+            queued == 0 && begun > 0
+                ? $"Policy {name} continues {Plural.Of(begun, "backup")} that had already begun."
+                : $"Policy {name} has queued {Plural.Of(queued, "backup")}"
+                    + (begun == 0 ? "." : $", and continues {begun} that had already begun."),
             runs,
             warnings,
             IsValid: compiled.Problems.IsEmpty && misdirected.IsEmpty

@@ -59,7 +59,7 @@ public static class PolicyText
     }
 
     /// <summary>Finds the masks that an export has instead of passwords. They must not be saved.</summary>
-    internal static IEnumerable<DeclarationProblem> FindMasks(string yaml, string fileName)
+    public static IEnumerable<DeclarationProblem> FindMasks(string yaml, string fileName)
     {
         if (!yaml.Contains(SecretText.Masked, StringComparison.Ordinal)) return [];
         var reading = new YamlReading(fileName);
@@ -89,10 +89,11 @@ public static class PolicyText
             var problems = PolicyValidator.Validate(policy, kinds) is { IsEmpty: false } invalid ? invalid
                 : checkValid(policy, Locate);
             foreach (var problem in problems.Select(Locate)) reading.Report(problem.Path, problem.Message, root);
+            if (policies.Any(other => other.Name == policy.Name))
+                reading.Report($"policies.{policy.Name}", "is defined more than once.", root);
             policies.Add(policy);
         }
 
-        foreach (var twin in policies.GroupBy(policy => policy.Name).Where(group => group.Count() > 1)) reading.Report($"policies.{twin.Key}", "is defined more than once.", null);
         return (policies.ToImmutable(), [.. reading.Problems]);
     }
 

@@ -15,7 +15,8 @@ internal static class ChangesText
         if (!plan.Changed) report.Line("No changes.");
         foreach (var change in ChangedObjects(plan))
             Write(change.Action, ObjectDocuments.LabelOf(change.Kind, change.Name), "", change.Fields, report);
-        foreach (var policy in ChangedPolicies(plan)) Write(policy.Action, $"policy {policy.Policy}", "", [], report);
+        foreach (var policy in ChangedPolicies(plan))
+            Write(policy.Action, $"policy {policy.Policy}", "", policy.Fields ?? [], report);
         foreach (var calendar in Changed(plan)) Write(calendar.Action, $"calendar {calendar.Calendar}", "", [], report);
         foreach (var change in plan.Changes.Where(change => change.Action != Unchanged))
         {

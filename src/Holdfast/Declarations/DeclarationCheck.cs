@@ -43,7 +43,8 @@ internal static class DeclarationCheck
         List<DeclarationProblem> warnings = [.. others?.Warnings ?? [], .. doubts];
         if (others?.Roles.Length > MostNewRoles)
             warnings.Add(new("", $"defines {others.Roles.Length} roles and jobs, but one apply can create or change only about 1,000. Apply new ones in parts.", file.Name, 0, 0));
-        return Result(file, others, policies, mistakes) with { Warnings = warnings };
+        var masks = PolicyText.FindMasks(documents.Others, file.Name);
+        return Result(file, others, policies, mistakes.Concat(masks)) with { Warnings = warnings };
     }
 
     /// <summary>Only reads a file, for commands that need the names in it.</summary>

@@ -200,7 +200,8 @@ internal static class PolicyHistoryCommands
         if (list.Histories.Count == 0)
         {
             report.Line(
-                $"Every snapshot{(list.Warnings.Count > 0 ? " that could be listed" : "")} is under a retention rule."
+                $"Every snapshot of this cluster{(list.Warnings.Count > 0 ? " that could be listed" : "")} "
+                    + "is under a retention rule."
             );
             return;
         }

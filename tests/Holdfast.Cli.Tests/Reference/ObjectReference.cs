@@ -38,6 +38,7 @@ internal static class ObjectReference
         ## AlertRule
 
         A rule with the name of a [built-in rule](monitoring.md) replaces it, and has that rule's values as defaults.
+        It must still name its `trigger`.
 
         {Header}
         | `trigger` | What it watches, such as `job-failed`. | required |

@@ -133,6 +133,31 @@ public sealed class ConfigurationApplyTests(DevService dev) : IClassFixture<DevS
     }
 
     [Fact]
+    public async Task A_job_with_a_mask_is_refused_with_its_key()
+    {
+        var job = "{ kind: Job, name: masked, run: command, command: [/bin/true, '--password=***masked***'] }";
+        var file = _folder.Write("j.yaml", ChannelYaml("unborn"), job);
+
+        Assert.Contains("masked.", await dev.RunAsync(2, ["apply", "-f", file]));
+        Assert.Contains("j.yaml:", await dev.RunAsync(2, ["config", "check", file]));
+    }
+
+    [Fact]
+    public async Task A_diff_shows_a_policys_keys_and_warns_of_a_password_from_before_a_rotation()
+    {
+        var file = _folder.Write("v.yaml", VaultYaml("turn", _folder.Path), PolicyYaml("turn", _folder.Path, "turn"));
+        await dev.RunAsync(0, ["apply", "-f", file, "--create-vault", "turn"]);
+        await SaveSheetAsync("turn");
+        await dev.RunAsync(0, ["vault", "rotate", "turn"]);
+        _folder.Write("v.yaml", File.ReadAllText(file).Replace("last: 9", "last: 10"));
+
+        var diff = await dev.TryAsync(["diff", "-f", file]);
+
+        Assert.Contains("~ policies.turn.retention.keep.last: 9 -> 10", diff.Output);
+        Assert.Contains("may still refer to the old one", diff.Errors);
+    }
+
+    [Fact]
     public async Task An_export_names_the_nodes_whose_settings_it_lacks()
     {
         var node = await NodeOfAsync(dev);

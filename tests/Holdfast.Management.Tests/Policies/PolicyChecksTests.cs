@@ -11,6 +11,18 @@ public sealed class PolicyChecksTests
 {
     private static readonly Policy Plain = Gold with { Verification = new(), Rto = null, Vaults = ["far"] };
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false, "a")]
+    public void A_directory_on_one_node_warns_of_prunes_that_may_run_elsewhere(bool warns, params string[] required)
+    {
+        var policy = Gold with { Schedule = Gold.Schedule with { Required = [.. required] } };
+
+        var compiled = PolicyCompiler.Compile(policy, [Office with { Node = "a" }], Inventory, Schema);
+
+        Assert.Equal(warns, compiled.Warnings.Any(warning => warning.Field == "schedule.required"));
+    }
+
     [Fact]
     public void Each_vault_gets_one_daily_check_that_reads_and_heals_from_the_others()
     {

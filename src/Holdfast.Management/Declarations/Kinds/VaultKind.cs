@@ -97,6 +97,12 @@ internal sealed class VaultKind() : ObjectKind("Vault", "vault")
             throw Invalid(Password, $"is required, or password-file. {HowToCreate(update.Name)}");
         context.Vaults.Validate(update.Name, put with { Create = mayCreate && !hasPassword });
 
+        if (update.Before is { } stored && put.VaultPassword is not null && !IsMoved(stored, update.After))
+            context.Warnings.Add(
+                $"The files change the password with which the cluster opens vault {update.Name}. "
+                    + "If you have rotated it, they may still refer to the old one."
+            );
+
         // A server can be asked only with stored credentials.
         if (put.Login is not null || (put.VaultPassword is null && !IsElsewhere(update)))
             return;

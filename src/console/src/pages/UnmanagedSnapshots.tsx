@@ -41,6 +41,7 @@ const columns: Column<UnmanagedHistory>[] = [
 /** The snapshots that no retention rule applies to, such as those of a deleted policy. */
 export function UnmanagedSnapshots() {
   const { data, error, isPending } = useGet('/unmanaged-snapshots');
+  const listed = data?.warnings.length ? ' that could be listed' : '';
   return (
     <PageFrame title="Unmanaged snapshots" lead={lead}>
       {data?.warnings.map((warning) => (
@@ -57,7 +58,7 @@ export function UnmanagedSnapshots() {
           find={(row) => `${subjectOf(row)} ${row.id} ${makerOf(row)}`}
           error={error}
           pending={isPending}
-          empty={`Every snapshot${data?.warnings.length ? ' that could be listed' : ''} is under a retention rule.`}
+          empty={`Every snapshot of this cluster${listed} is under a retention rule.`}
           {...{ choices, columns }}
         />
       </div>
