@@ -33,10 +33,11 @@ public sealed class PlantedSecretTests(DevService dev) : IClassFixture<DevServic
             var responses = new List<string> { await ReadAsync(client.Http, "metrics") };
             foreach (var contract in ContractCatalog.All.Where(one => !one.Changes && one.Level <= level))
             {
+                var isStream = IsLineStream(contract);
                 foreach (var path in contract.Servers.HasFlag(ApiServers.Rest) ? PathsOf(contract.RestPath) : [])
-                    responses.Add(await ReadAsync(client.Http, "api/v1" + path));
+                    responses.Add(await ReadAsync(client.Http, "api/v1" + path, isStream));
                 foreach (var path in contract.Servers.HasFlag(ApiServers.NodeSocket) ? PathsOf(contract.Path) : [])
-                    responses.Add(await ReadAsync(node, "v1" + path));
+                    responses.Add(await ReadAsync(node, "v1" + path, isStream));
             }
 
             Assert.InRange(
@@ -138,8 +139,13 @@ public sealed class PlantedSecretTests(DevService dev) : IClassFixture<DevServic
             .Select(name => Regex.Replace(route, "{.*?}", name))
             .Distinct();
 
-    /// <summary>The path and the response. Of a stream, what arrives before it falls silent.</summary>
-    private static async Task<string> ReadAsync(HttpClient http, string path)
+    private static bool IsLineStream(Contract contract) =>
+        contract.ResponseType is { IsGenericType: true } type
+        && type.GetGenericTypeDefinition() == typeof(IAsyncEnumerable<>);
+
+    /// <summary>The path and the response. Of server-sent events, what arrives before they fall silent.</summary>
+    /// <param name="isLineStream">Whether it is endless JSON lines, of which the first has everything.</param>
+    private static async Task<string> ReadAsync(HttpClient http, string path, bool isLineStream = false)
     {
         using var response = await http.GetAsync(path, HttpCompletionOption.ResponseHeadersRead);
         Assert.NotEqual(HttpStatusCode.TooManyRequests, response.StatusCode);
@@ -148,7 +154,7 @@ public sealed class PlantedSecretTests(DevService dev) : IClassFixture<DevServic
         while (await reader.ReadLineAsync() is { } line && line != ": ")
         {
             text += line + "\n";
-            if (path is "v1/watch" or "v1/feed")
+            if (isLineStream)
                 break;
         }
 
