@@ -35,7 +35,7 @@ internal sealed class VoterChanges(
     {
         var before = feed.Current?.View;
         var observed = await members.AskAsync(cancellationToken);
-        await feed.RefreshAsync(cancellationToken); // After the members: a node has its record before its member.
+        await feed.CatchUpAsync(cancellationToken); // After the members: a node has its record before its member.
         var view = feed.Current!.View;
         return before is not null && VotesOf(before) == VotesOf(view) ? view with { ObservedVoters = observed } : view;
     }

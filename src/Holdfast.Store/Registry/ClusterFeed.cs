@@ -109,7 +109,23 @@ public sealed class ClusterFeed(IClusterStore store, INodeClock clock, TimeProvi
         }
     }
 
+    /// <summary>As <see cref="RefreshAsync"/>, but it is no news if the watch has brought everything.</summary>
+    /// <remarks>For a regular check: news wakes every job, the planner and the management service's rules.</remarks>
+    public async Task CatchUpAsync(CancellationToken cancellationToken)
+    {
+        var read = await store.ReadAsync("", cancellationToken);
+        lock (_gate)
+        {
+            if (Current is null || (read.StoreId == Current.StoreId && read.Revision > Position))
+                Publish(read.StoreId, ViewBuilder.From(read, Current?.View), read.Revision);
+        }
+    }
+
     /// <summary>As <see cref="RefreshAsync"/>, but many callers share one read that began after their calls.</summary>
+    /// <remarks>
+    /// Only for callers that can wait. They queue behind a read that is under way, which lasts until its timeout if it
+    /// went to a lost member, and after a failure they try one by one. A failover or a user's request must not.
+    /// </remarks>
     public async Task RefreshSharedAsync(CancellationToken cancellationToken)
     {
         long before, own;

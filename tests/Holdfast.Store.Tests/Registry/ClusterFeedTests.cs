@@ -104,6 +104,21 @@ public sealed class ClusterFeedTests : IAsyncLifetime
         await _feed.SeeAsync(await _store.CommitAsync(new([], [new(key, RegistryJson.Encode(record, type))]), None), judged: null, None);
 
     [Fact]
+    public async Task Catching_up_is_news_only_if_the_feed_was_behind()
+    {
+        var feed = new ClusterFeed(_store, new StillClock(), new FakeTimeProvider());
+        await feed.CatchUpAsync(None);
+        var before = feed.Current!;
+
+        await feed.CatchUpAsync(None);
+        Assert.Same(before, feed.Current);
+
+        await WriteAsync(Lease with { Incarnation = 2 });
+        await feed.CatchUpAsync(None);
+        Assert.Equal((before.News + 1, 2L), (feed.Current!.News, feed.Current.View.Leases[A].Value.Incarnation));
+    }
+
+    [Fact]
     public async Task Callers_share_a_read_but_never_one_that_began_before_them()
     {
         await using var slow = new SlowReads(_store);
