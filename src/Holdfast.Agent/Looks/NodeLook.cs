@@ -36,7 +36,7 @@ internal sealed class NodeLook(
             ),
             LookKind.Volumes => CallAsync(ListingHelpers.ListVolumes, new(helpers.RunDirectory)),
             LookKind.ReplayRisks when look.Server is { } server => CallAsync(ListingHelpers.FindReplayRisks, server),
-            LookKind.Probe => CallAsync(ListingHelpers.ProbeVault, new(Given(look.Vault, "vault"), "")),
+            LookKind.Probe => ProbeAsync(Given(look.Vault, "vault")),
             LookKind.Usage => CallAsync(ListingHelpers.MeasureVault, new(Given(look.Vault, "vault"), "")),
             LookKind.Snapshots => ListSnapshotsAsync(),
             LookKind.Databases => CallAsync(ListingHelpers.ListDatabases, new(Vault, look.NewestWalOnly)),
@@ -95,6 +95,12 @@ internal sealed class NodeLook(
             await DirectoryLister.ListAsync(look.Path ?? "/", look.User, time, cancellationToken),
             ApiJson.Default.DirectoryListing
         );
+
+    // Only the helper can say why a vault is unreachable.
+    private async Task<byte[]> ProbeAsync(string location) =>
+        await DirectoryProbe.FindVaultAsync(location, time, cancellationToken) is { } directory
+            ? LookOutput.Write(new($"The vault {directory} is reachable."), ListingHelpers.ProbeVault.ResultType)
+            : await CallAsync(ListingHelpers.ProbeVault, new(location, ""));
 
     private async Task<byte[]> ListSnapshotsAsync()
     {

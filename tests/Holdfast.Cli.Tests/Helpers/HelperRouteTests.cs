@@ -182,6 +182,22 @@ public sealed class HelperRouteTests : IAsyncLifetime
         Assert.Empty(LookOutput.Read(PlanningHelpers.ListUnfinished, output));
     }
 
+    [Fact]
+    public async Task A_directory_vault_is_probed_without_a_helper_until_its_config_is_missing()
+    {
+        var unusable = new LocalHelpers(
+            ["false"],
+            _scratch.Folder,
+            (_, _) => throw new InvalidOperationException(),
+            TimeProvider.System
+        );
+        var probe = new NodeLook(new(LookKind.Probe, _scratch.Vault), unusable, null!, TimeProvider.System, default);
+
+        Assert.Contains("is reachable", Encoding.UTF8.GetString(await probe.RunAsync()), StringComparison.Ordinal);
+        File.Delete(Path.Join(_scratch.Vault, "config"));
+        await Assert.ThrowsAsync<InvalidOperationException>(probe.RunAsync);
+    }
+
     // Times and progress lines differ between two runs.
     private static string[] Normalize(string output) =>
         [
