@@ -119,13 +119,24 @@ internal sealed class StatusFeature(
         return SharedVolumes.Of(view, node.Name, seen.Wall);
     }
 
-    private async Task<ClusterStatus> ClusterAsync(TimeSpan patience, CancellationToken cancellationToken)
+    private async Task<ClusterStatus> ClusterAsync(TimeSpan patience, CancellationToken cancellationToken) =>
+        await (await ReadAsync(patience, cancellationToken))(StatusScope.Whole);
+
+    private async Task<Func<StatusScope, Task<ClusterStatus>>> ReadAsync(
+        TimeSpan patience,
+        CancellationToken cancellationToken
+    )
     {
         // A node that has never reached the store knows only why it cannot.
         if (node.Feed.Current is null && (FindFullDisk() ?? node.Condition.MemberWaits) is { } waits)
             throw new HoldfastException(ErrorKind.Unavailable, "store.unavailable", waits);
-        var voters = etcd.Member.Voters.RecentAsync(cancellationToken);
-        var status = Report.Cluster(await etcd.Member.LeaderAsync(cancellationToken), await voters, FindFullDisk());
+        var survey = etcd.Member.Voters.RecentAsync(cancellationToken);
+        var (leader, voters, disk) = (await etcd.Member.LeaderAsync(cancellationToken), await survey, FindFullDisk());
+        return scope => AddExpiredAsync(Report.Cluster(scope, leader, voters, disk), patience);
+    }
+
+    private async Task<ClusterStatus> AddExpiredAsync(ClusterStatus status, TimeSpan patience)
+    {
         var down = status.Nodes.Where(one => one.State == "down" && one.Name != node.Name.Value);
         var records = node.Feed.Current?.View.Nodes;
         var expired = await _expired.WarningsAsync(
@@ -147,7 +158,7 @@ internal sealed class StatusFeature(
             cancellationToken =>
             {
                 node.Condition.RequireAvailable(leases.Keeper.Holds);
-                return ClusterAsync(TimeSpan.Zero, cancellationToken);
+                return ReadAsync(TimeSpan.Zero, cancellationToken);
             },
             () =>
                 (

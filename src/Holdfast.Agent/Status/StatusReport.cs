@@ -48,10 +48,14 @@ internal sealed partial class StatusReport(
         "offline",
     ];
 
-    /// <summary>The whole cluster.</summary>
-    public ClusterStatus Cluster(string? storeLeader, ObservedVoters? observed, string? diskProblem)
+    private readonly ViewOutline _outline = new();
+
+    /// <summary>The cluster.</summary>
+    public ClusterStatus Cluster(StatusScope scope, string? storeLeader, ObservedVoters? observed, string? diskProblem)
     {
         var (view, seen) = operations.Situation();
+        if (scope == StatusScope.Outline)
+            view = _outline.Of(view);
         var nodes = Nodes(view with { ObservedVoters = observed }, seen, storeLeader);
         var voters = nodes.Where(node => node.Voter).ToList();
         var quorate = local.Feed.Trouble is null && !leaseMode.IsFailsafe;

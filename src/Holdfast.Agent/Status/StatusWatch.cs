@@ -1,6 +1,4 @@
-using System.Buffers;
 using System.Runtime.CompilerServices;
-using System.Text.Json;
 using Holdfast.Contracts.Client;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Store.Registry;
@@ -8,10 +6,11 @@ using Holdfast.Store.Registry;
 namespace Holdfast.Agent.Status;
 
 /// <summary>Reads the cluster's status for one watcher, whenever it may have changed.</summary>
+/// <param name="readAsync">Asks etcd and the disk once, and returns what builds statuses from their answers.</param>
 /// <param name="standing">What this node knows of the store and the leases. It is compared each second.</param>
 internal sealed class StatusWatch(
     ClusterFeed feed,
-    Func<CancellationToken, Task<ClusterStatus>> readAsync,
+    Func<CancellationToken, Task<Func<StatusScope, Task<ClusterStatus>>>> readAsync,
     Func<object> standing,
     TimeProvider time
 )
@@ -24,32 +23,31 @@ internal sealed class StatusWatch(
     private static readonly TimeSpan Settling = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan SettlingInterval = TimeSpan.FromMilliseconds(500);
 
-    private ArrayBufferWriter<byte> _shown = new();
-    private ArrayBufferWriter<byte> _spare = new();
+    private readonly StatusMemory _whole = new();
+    private readonly StatusMemory _outline = new();
 
     /// <summary>Yields after every reading. The status is null if it is unchanged.</summary>
     public async IAsyncEnumerable<(ClusterStatus? Status, long News)> FollowAsync(
         [EnumeratorCancellation] CancellationToken cancellationToken
     )
     {
-        var (news, changedAt) = (0L, 0L);
+        var (news, changedAt, isCalm) = (0L, 0L, false);
         while (true)
         {
             var (state, stood, begun) = (feed.Current, standing(), time.GetTimestamp());
-            var status = await readAsync(cancellationToken);
-            var isChanged = Remember(status);
-            if (isChanged || news != state?.News)
+            var status = await ReadChangeAsync(isCalm && news == state?.News, cancellationToken);
+            if (status is not null || news != state?.News)
                 (news, changedAt) = (state?.News ?? 0, time.GetTimestamp());
-            yield return (isChanged ? status : null, news);
+            yield return (status, news);
 
             // A report on thousands of roles is slow.
             var rest = PollPace.After(time.GetElapsedTime(begun), TimeSpan.Zero, longest: TimeSpan.FromSeconds(1));
             var (ended, isSettling) = (time.GetTimestamp(), time.GetElapsedTime(changedAt) < Settling);
-            for (var waited = TimeSpan.Zero; waited < CalmInterval; waited += StandingInterval)
+            isCalm = true;
+            for (var waited = TimeSpan.Zero; isCalm && waited < CalmInterval; waited += StandingInterval)
             {
                 await feed.WaitForNewsAsync(state, isSettling ? SettlingInterval : StandingInterval, cancellationToken);
-                if (isSettling || feed.Current?.News != state?.News || !standing().Equals(stood))
-                    break;
+                isCalm = !isSettling && feed.Current?.News == state?.News && standing().Equals(stood);
             }
 
             if (rest - time.GetElapsedTime(ended) is { Ticks: > 0 } left)
@@ -57,25 +55,15 @@ internal sealed class StatusWatch(
         }
     }
 
-    // Renewals change the revision several times a second; only what a user would see counts as a change.
-    private bool Remember(ClusterStatus status)
+    // Without a commit, the jobs can change only if something else does, so their number does not matter at rest.
+    private async Task<ClusterStatus?> ReadChangeAsync(bool isCalm, CancellationToken cancellationToken)
     {
-        _spare.ResetWrittenCount();
-        using (var writer = new Utf8JsonWriter(_spare))
-        {
-            List<NodeStatus> nodes = [.. status.Nodes.Select(node => node with { LeaseAgeMs = null })];
-            JsonSerializer.Serialize(
-                writer,
-                status with
-                {
-                    Revision = 0,
-                    Nodes = nodes,
-                },
-                ApiJson.Default.ClusterStatus
-            );
-        }
-
-        (_shown, _spare) = (_spare, _shown);
-        return !_shown.WrittenSpan.SequenceEqual(_spare.WrittenSpan);
+        var buildAsync = await readAsync(cancellationToken);
+        if (!isCalm)
+            _outline.Forget();
+        else if (!_outline.Update(await buildAsync(StatusScope.Outline)))
+            return null;
+        var status = await buildAsync(StatusScope.Whole);
+        return _whole.Update(status) ? status : null;
     }
 }
