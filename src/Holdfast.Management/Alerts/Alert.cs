@@ -24,10 +24,11 @@ public sealed record Alert
     /// <summary>Gets where it is in its life.</summary>
     public required AlertStatus Status { get; init; }
 
-    /// <summary>Gets whether the condition holds as far as is known. A flapping alert can be open without.</summary>
+    /// <summary>Gets whether the condition holds as far as is known.</summary>
+    /// <remarks>Without it, a flapping alert can be open, and the delay of a pending one is paused.</remarks>
     public bool Holds { get; init; } = true;
 
-    /// <summary>Gets when it opened first; of a pending one, since when its condition holds.</summary>
+    /// <summary>Gets when it opened first; of a pending one, from when its delay counts.</summary>
     public required DateTimeOffset Opened { get; init; }
 
     /// <summary>Gets when it was seen last.</summary>

@@ -106,6 +106,9 @@ internal sealed class AlertDraft
 
             switch (alert.Status)
             {
+                case AlertStatus.Pending when alert is { Source: not null, Holds: false }:
+                    if (_now - alert.Ended >= rule.For) Withdraw(alert);
+                    break;
                 case AlertStatus.Pending when alert.Source is not null && _now - alert.Opened >= rule.For:
                     Put(Opened(alert));
                     break;
@@ -158,6 +161,9 @@ internal sealed class AlertDraft
                 // Time passes after everything was seen, so what opens at once opens in this step all the same.
                 Put(present with { Status = AlertStatus.Pending, Signal = signal, Source = source, Severity = rule.Severity, Holds = true, Ended = null, Last = _now, Opened = _now });
                 break;
+            case AlertStatus.Pending when !present.Holds:
+                Put(Resumed(present, rule) with { Signal = signal, Source = source, Severity = rule.Severity });
+                break;
             case AlertStatus.Open or AlertStatus.Acknowledged when !present.Holds:
                 Put(present with { Holds = true, Ended = null, Signal = signal, Last = _now, Count = present.Count + 1, Times = Add(present.Times, _now) });
                 break;
@@ -171,9 +177,8 @@ internal sealed class AlertDraft
     {
         if (alert.Status == AlertStatus.Pending)
         {
-            // One that was open before goes back to being closed; its times are what flapping is told from.
-            if (alert.Closed is null) _alerts.Remove(alert.Key);
-            else Put(alert with { Status = AlertStatus.Closed, Holds = false });
+            if (outcome is null && _settings.StoresPausedDelays) Put(alert with { Holds = false, Ended = _now });
+            else Withdraw(alert);
         }
         else if (alert.Status != AlertStatus.Closed)
         {
@@ -181,6 +186,21 @@ internal sealed class AlertDraft
             if (alert.Flapping && outcome is null) Put(ended);
             else Close(ended, outcome);
         }
+    }
+
+    // A break pauses the delay, so that a condition that flaps still alerts, but two short faults do not.
+    private Alert Resumed(Alert alert, AlertRule rule)
+    {
+        var pause = _now - (alert.Ended ?? _now);
+        var since = pause >= rule.For ? _now : pause < AlertTiming.BriefRecovery ? alert.Opened : alert.Opened + pause;
+        return alert with { Holds = true, Ended = null, Opened = since, Last = _now };
+    }
+
+    // One that was open before goes back to being closed; its times are what flapping is told from.
+    private void Withdraw(Alert pending)
+    {
+        if (pending.Closed is null) _alerts.Remove(pending.Key);
+        else Put(pending with { Status = AlertStatus.Closed, Holds = false });
     }
 
     private Alert New(AlertRule rule, AlertSignal signal, string? source, DateTimeOffset at) => new()
@@ -248,7 +268,9 @@ internal sealed class AlertDraft
         if (!_alerts.ContainsKey(alert.Key) && _alerts.Count >= AlertState.MostAlerts)
         {
             // What is over makes room for what is not.
-            if (_alerts.Values.Where(other => other.Status == AlertStatus.Closed).MinBy(other => other.Closed) is { } oldest)
+            var over = _alerts.Values.Where(
+                other => other is { Status: AlertStatus.Closed } or { Status: AlertStatus.Pending, Holds: false });
+            if (over.MinBy(other => other.Closed ?? other.Ended) is { } oldest)
             {
                 _alerts.Remove(oldest.Key);
             }

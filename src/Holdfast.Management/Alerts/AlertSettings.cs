@@ -19,6 +19,9 @@ public sealed record AlertSettings(ImmutableArray<AlertRule> Rules, ImmutableArr
     /// <summary>Gets whether every node can read a queued message with an outcome, as from record format 5.</summary>
     public bool StoresOutcomes { get; init; } = true;
 
+    /// <summary>Gets whether no node would open a pending alert that does not hold, as from record format 5.</summary>
+    public bool StoresPausedDelays { get; init; } = true;
+
     public static AlertSettings Of(
         ImmutableArray<AlertRule> rules,
         ImmutableArray<AlertChannel> channels,

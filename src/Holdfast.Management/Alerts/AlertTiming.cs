@@ -6,6 +6,9 @@ internal static class AlertTiming
     /// <summary>What closed comes back as the same alert within this time.</summary>
     public static readonly TimeSpan Memory = TimeSpan.FromHours(1);
 
+    /// <summary>A break in a condition that is shorter counts towards the rule's delay.</summary>
+    public static readonly TimeSpan BriefRecovery = TimeSpan.FromSeconds(5);
+
     /// <summary>An alert that opened so often within <see cref="Memory"/> flaps.</summary>
     public const int FlapCount = 4;
 

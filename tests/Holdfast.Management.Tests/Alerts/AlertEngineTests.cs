@@ -47,6 +47,7 @@ public sealed class AlertEngineTests
         _world.See(AlertWorld.Failed());
         _world.Pass(1.9);
         _world.See();
+        _world.Pass(2);
         _world.See(AlertWorld.Failed());
         _world.Pass(1.9);
         Assert.Empty(_world.Sent);

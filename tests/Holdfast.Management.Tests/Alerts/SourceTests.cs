@@ -162,30 +162,6 @@ public sealed class SourceTests
     }
 
     [Fact]
-    public void A_short_retry_does_not_restart_the_delay_of_a_failed_roles_alert()
-    {
-        var (recovering, online) = (new RecoveringRoles(), Cluster().Roles[0]);
-        var (failed, starting) = (online with { State = "failed" }, online with { State = "starting" });
-        var alert = new Alert
-        {
-            Id = "1", Rule = "role-failed", Severity = AlertSeverity.Critical, Status = AlertStatus.Pending,
-            Signal = ClusterSignals.Of(Cluster() with { Roles = [failed] }, null, _ => false).Single(),
-            Source = ClusterSignals.Source, Opened = default, Last = default,
-        };
-
-        Assert.True(Holds(1, starting));
-        Assert.True(Holds(4, online with { Settling = true }));
-        Assert.False(Holds(5, failed)); // It has its own signal.
-        Assert.True(Holds(8, starting));
-        Assert.False(Holds(13, starting));
-        Assert.False(Holds(14, failed));
-        Assert.False(Holds(15, online));
-
-        bool Holds(int second, RoleSummary role) =>
-            recovering.Observe(Cluster() with { Roles = [role] }, [alert], TimeSpan.FromSeconds(second)).Count > 0;
-    }
-
-    [Fact]
     public void A_role_that_stays_down_is_reported_whatever_its_phase()
     {
         var (down, online) = (new DownRoles(), Cluster().Roles[0]);

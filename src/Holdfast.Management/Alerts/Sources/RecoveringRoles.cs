@@ -9,20 +9,15 @@ internal sealed class RecoveringRoles
 {
     public static readonly TimeSpan StableAfter = TimeSpan.FromSeconds(30);
 
-    /// <summary>A retry that fails again within this time does not restart the delay of a pending alert.</summary>
-    public static readonly TimeSpan ShortRetry = TimeSpan.FromSeconds(5);
-
     private Dictionary<(string Role, string Epoch), TimeSpan> _onlineSince = [];
-    private Dictionary<string, TimeSpan> _retryingSince = [];
 
     /// <summary>Returns a signal for each open alert whose role is not stable yet.</summary>
     /// <param name="now">A monotonic time.</param>
     public List<AlertSignal> Observe(ClusterStatus cluster, IEnumerable<Alert> alerts, TimeSpan now)
     {
-        var own = alerts
+        var open = alerts
             .Where(alert => alert is { Source: ClusterSignals.Source, Signal.Trigger: AlertTrigger.RoleFailed })
-            .ToList();
-        var open = own.Where(alert => alert is { Holds: true, Status: AlertStatus.Open or AlertStatus.Acknowledged })
+            .Where(alert => alert is { Holds: true, Status: AlertStatus.Open or AlertStatus.Acknowledged })
             .ToLookup(alert => alert.Signal.Subject, alert => alert.Signal);
         var earlier = _onlineSince;
         _onlineSince = [];
@@ -42,23 +37,6 @@ internal sealed class RecoveringRoles
             signals.Add(signal with { Sentence = $"Role {role.Name} was down, and is not stable yet." });
         }
 
-        return [.. signals, .. ObserveRetries(cluster, own, now)];
-    }
-
-    private List<AlertSignal> ObserveRetries(ClusterStatus cluster, List<Alert> alerts, TimeSpan now)
-    {
-        var pending = alerts.Where(alert => alert.Status == AlertStatus.Pending).ToLookup(one => one.Signal.Subject);
-        _retryingSince = cluster
-            .Roles.Where(role => role.Desired == DesiredState.Online && !cluster.Stopped)
-            .Where(role => role is not ({ State: "failed" } or { State: "online", Settling: false }))
-            .Select(role => $"role:{role.Name}")
-            .Where(pending.Contains)
-            .ToDictionary(subject => subject, subject => _retryingSince.GetValueOrDefault(subject, now));
-        return
-        [
-            .. from retry in _retryingSince
-            where now - retry.Value < ShortRetry
-            select pending[retry.Key].First().Signal,
-        ];
+        return signals;
     }
 }
