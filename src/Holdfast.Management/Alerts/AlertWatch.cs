@@ -66,16 +66,24 @@ internal sealed partial class AlertWatch(AgentLink agent, AlertService alerts, C
     });
 
     /// <summary>Observes the runs of jobs, the validity of policies, disks and certificates.</summary>
-    public Task<TimeSpan> ObserveJobsAsync(CancellationToken cancellationToken) => TryAsync(async view =>
+    public Task<TimeSpan> ObserveJobsAsync(
+        ImmutableArray<AlertRule> rules, CancellationToken cancellationToken) => TryAsync(async view =>
     {
         if (view.Status.Store == "no-quorum") return LongInterval;
         var now = time.GetUtcNow();
-        await TellAsync(JobSignals.Source, JobSignals.Of(JobsOf(view)), cancellationToken);
+        var failures = JobSignals.Of(JobsOf(view));
+        await TellAsync(JobSignals.Source, failures, cancellationToken);
         List<string> nodes = [.. view.Status.Nodes.Select(node => node.Name).Order(StringComparer.Ordinal)];
         await TellOfNodesAsync(nodes, now, cancellationToken);
         await ObservePoliciesAsync(cancellationToken);
-        await TellOfConsoleAsync(now, cancellationToken);
-        return LongInterval;
+        var (isRead, console) = await TellOfConsoleAsync(now, cancellationToken);
+        // An open alert takes a new text only once a minute, so it is told again.
+        return !isRead || _invalid.IsWaiting || !failures.IsEmpty ? LongInterval
+            : AlertDeadline.Pause(ExpiriesAfter(TimeSpan.Zero), ExpiriesAfter, rules, Interval);
+
+        IEnumerable<AlertSignal> ExpiriesAfter(TimeSpan pause) => nodes
+            .SelectMany(node => CertificateSignals.Of(node, certificates.Find(node) ?? [], true, now + pause))
+            .Concat(CertificateSignals.OfConsole(console, now + pause));
     });
 
     /// <summary>Observes whether the jobs of policies have the settings of their vaults.</summary>
@@ -171,16 +179,19 @@ internal sealed partial class AlertWatch(AgentLink agent, AlertService alerts, C
         }
     }
 
-    private async Task TellOfConsoleAsync(DateTimeOffset now, CancellationToken cancellationToken)
+    private async Task<(bool IsRead, ConsoleCertificateInfo? Certificate)> TellOfConsoleAsync(
+        DateTimeOffset now, CancellationToken cancellationToken)
     {
         try
         {
             var status = await agent.CallAsync(ConsoleCertificateApi.Get.With("nodes", false), cancellationToken);
             await TellAsync(CertificateSignals.ConsoleSource, CertificateSignals.OfConsole(status.Certificate, now), cancellationToken);
+            return (true, status.Certificate);
         }
         catch (HoldfastException unknown) when (unknown.Kind != ErrorKind.Conflict || unknown.Code is "secret.sealed" or "trust.no-key")
         {
             Log.NotLooked(logger, unknown.Message); // Its alert stays as it is, and the others are still evaluated.
+            return (false, null);
         }
     }
 

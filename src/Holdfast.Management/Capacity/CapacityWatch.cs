@@ -64,16 +64,20 @@ internal sealed partial class CapacityWatch(
         var open = alerts.State.Alerts.Values.Where(alert => alert is { Holds: true, Source: CapacitySignals.Source });
         var signals = CapacitySignals.Of(Latest, [.. open.Select(alert => alert.Signal)], _rates.ContainsKey);
         await alerts.TellAsync(new AlertInput.Observed(CapacitySignals.Source, signals), cancellationToken);
-        return !_unsaved.IsEmpty || vaults.All.Any(IsDue) ? Tick : AlertInterval;
+        return !_unsaved.IsEmpty ? Tick
+            : fleet.Latest.Exists && !vaults.All.Any(vault => IsDueAfter(vault, AlertInterval)) ? AlertInterval
+            : Feed.Lookahead.Pause(pause => !vaults.All.Any(vault => IsDueAfter(vault, pause)), Tick);
     }
 
-    private bool IsDue(VaultRecord vault)
+    private bool IsDue(VaultRecord vault) => IsDueAfter(vault, TimeSpan.Zero);
+
+    private bool IsDueAfter(VaultRecord vault, TimeSpan pause)
     {
         if (probes.StatusOf(vault).Status != VaultStatus.Reachable)
             return false;
         if (!_measurements.TryGetValue(vault, out var last))
             return true;
-        var age = time.GetElapsedTime(last.Started);
+        var age = time.GetElapsedTime(last.Started) + pause;
         var isOutdated =
             _lastUsed.GetValueOrDefault(vault.Location) > last.Started
             || (last.Result.SizeBytes is null && age >= RetryInterval);

@@ -30,7 +30,6 @@ internal sealed partial class ComplianceWatch(AgentLink agent, PolicyDesk polici
     private readonly Dictionary<string, DateTimeOffset> _missingSince = [];
     private readonly ExposureHistory _exposure = new(repository);
     private readonly VerificationHistory _verifications = new(repository);
-    private DateTimeOffset _sampled;
     private readonly AgentQueries _queries = new(agent);
     private (object Inputs, long At, Dictionary<string, Standby> Winners)? _successors;
     private bool _dependsOnTime;
@@ -65,15 +64,34 @@ internal sealed partial class ComplianceWatch(AgentLink agent, PolicyDesk polici
             _dependsOnTime = false;
             _facts = await GatherAsync(follower.RequireCurrent(), cancellationToken);
             HasReported = true;
-            await SampleAsync(cancellationToken);
-            var sample = _sampled + SampleInterval - time.GetUtcNow();
-            return _dependsOnTime || sample < Interval ? Interval : sample;
+            return _dependsOnTime ? Interval : Rule.Refresh;
         }
         catch (HoldfastException notNow)
         {
             Log.NotReported(logger, notNow.Message);
             return Interval;
         }
+    }
+
+    /// <summary>Adds each item's age to its chart.</summary>
+    public async Task<TimeSpan> SampleAsync(CancellationToken cancellationToken)
+    {
+        if (!HasReported || !repository.State.IsUp) return SampleInterval;
+        var now = time.GetUtcNow();
+        var samples =
+            from thing in Things
+            where thing.AgeSeconds is not null
+            select new Sample(Chart.Rpo, thing.Key, now, thing.AgeSeconds!.Value);
+        try
+        {
+            await repository.Samples.AddAsync([.. samples], cancellationToken);
+        }
+        catch (HoldfastException notNow)
+        {
+            Log.NotReported(logger, notNow.Message);
+        }
+
+        return SampleInterval;
     }
 
     private static ImmutableArray<ThingCompliance> Judge(
@@ -102,7 +120,7 @@ internal sealed partial class ComplianceWatch(AgentLink agent, PolicyDesk polici
         var all = policies.All;
         var unjudged = ImmutableHashSet.CreateBuilder<string>();
         var now = time.GetUtcNow();
-        var winners = all.IsEmpty ? [] : await WinnersAsync(view, cancellationToken);
+        var winners = all.IsEmpty || view.Status.Nodes.Count == 1 ? [] : await WinnersAsync(view, cancellationToken);
         List<ThingFacts> things = [];
         foreach (var policy in all)
         {
@@ -215,14 +233,6 @@ internal sealed partial class ComplianceWatch(AgentLink agent, PolicyDesk polici
     }
 
     private static TimeSpan? Takeover(Standby? winner) => winner?.ExpectedTakeoverMs is { } milliseconds ? TimeSpan.FromMilliseconds(milliseconds) : null;
-
-    private async Task SampleAsync(CancellationToken cancellationToken)
-    {
-        var now = time.GetUtcNow();
-        if (now - _sampled < SampleInterval || !repository.State.IsUp) return;
-        _sampled = now;
-        await repository.Samples.AddAsync([.. Things.Where(thing => thing.AgeSeconds is not null).Select(thing => new Sample(Chart.Rpo, thing.Key, now, thing.AgeSeconds!.Value))], cancellationToken);
-    }
 
     internal static long? Bytes(IReadOnlyDictionary<string, long> figures) => figures.TryGetValue("bytes", out var bytes) ? bytes : null;
 

@@ -30,10 +30,27 @@ internal sealed class TopologyReader(
     private readonly NodeRounds _rounds = new(follower, Interval, time);
     private readonly ConcurrentDictionary<string, IReadOnlyList<RunningDatabase>> _servers = new();
     private readonly ConcurrentDictionary<string, (long At, IPAddress[] Addresses)> _hosts = new();
+    private readonly Dictionary<string, byte[]> _reports = [];
+    private (object? Sights, string Text) _volumes;
     private int _version;
 
-    /// <summary>Gets a number that grows whenever a machine has reported its database servers.</summary>
-    public int Version => Volatile.Read(ref _version);
+    /// <summary>Returns a value that is equal while the machines have the same volumes and database servers.</summary>
+    /// <remarks>Every new inventory has other sizes, which coverage ignores.</remarks>
+    public object InputsOf(IReadOnlyDictionary<string, MachineSight> sights)
+    {
+        if (!ReferenceEquals(_volumes.Sights, sights))
+        {
+            var lines =
+                from sight in sights
+                where sight.Value.Local is not null
+                from volume in LocalVolume.Parse(sight.Value.Local!.Value)
+                let paths = string.Join(' ', volume.Mounts.Concat(volume.Disks))
+                select $"{sight.Key} {volume.Device} {volume.FileSystem} {volume.IsReadOnly} {paths}";
+            _volumes = (sights, string.Join('\n', lines));
+        }
+
+        return (Volatile.Read(ref _version), _volumes.Text);
+    }
 
     /// <summary>Looks for database servers on each machine that is due.</summary>
     public Task<TimeSpan> RunAsync(CancellationToken cancellationToken) =>
@@ -130,7 +147,10 @@ internal sealed class TopologyReader(
                 new LookRequest(LookKind.DatabaseServers),
                 cancellationToken
             );
+            if (json.AsSpan().SequenceEqual(_reports.GetValueOrDefault(node)))
+                return;
             _servers[node] = JsonSerializer.Deserialize(json, ApiJson.Default.IReadOnlyListRunningDatabase) ?? [];
+            _reports[node] = json;
             Interlocked.Increment(ref _version);
         }
         catch (Exception error)

@@ -20,6 +20,9 @@ internal sealed partial class FeedReader(
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan SilenceLimit = TimeSpan.FromMinutes(1);
 
+    // Starting afresh changes every rule's inputs. Just before their own refresh, that runs them once and not twice.
+    private static readonly TimeSpan Lifetime = Rule.Refresh - TimeSpan.FromSeconds(10);
+
     private string? _lastError;
 
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -70,7 +73,7 @@ internal sealed partial class FeedReader(
             follower.Publish(view);
             _lastError = null;
             changed();
-            if (time.GetElapsedTime(started) >= Rule.Refresh)
+            if (time.GetElapsedTime(started) >= Lifetime)
                 return;
         }
     }

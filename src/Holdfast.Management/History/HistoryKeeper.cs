@@ -52,6 +52,9 @@ internal sealed partial class HistoryKeeper(
     /// <summary>Gets how often <see cref="Retry"/> was called.</summary>
     public int Retries { get; private set; }
 
+    /// <summary>Gets a number that grows whenever a task has another problem, or no longer any.</summary>
+    public int Version { get; private set; }
+
     private RepositoryDatabase Repository => connection.Repository;
 
     private ImmutableSortedDictionary<string, FileUse> FileUses =>
@@ -339,6 +342,9 @@ internal sealed partial class HistoryKeeper(
             if (last?.Problem != problem)
                 Log.Failed(logger, task, problem);
         }
+
+        if (last?.Problem != ProblemOf(task))
+            Version++;
     }
 
     private string? ProblemOf(string task) => _attempts.GetValueOrDefault(task)?.Problem;

@@ -34,7 +34,6 @@ internal sealed class ServiceParts : IAsyncDisposable
     private readonly RepositoryDatabase _repository;
     private readonly Collector _collector;
     private readonly AlertService _alerts;
-    private readonly RateLimits _limits;
     private readonly SignInParts _signIn;
     private readonly WebhookSender _webhooks;
     private readonly ApprovalDesk _approvals;
@@ -55,7 +54,7 @@ internal sealed class ServiceParts : IAsyncDisposable
         var settings = new SettingsDesk(documents, by => desk!.ApproversBeside(by));
         _signIn = new SignInParts(agent, documents, () => settings.Current, cluster, time, loggers);
         var people = desk = _signIn.People;
-        _limits = new RateLimits(() => settings.Current.RequestsPerSecond);
+        var limits = new RateLimits(() => settings.Current.RequestsPerSecond, time);
 
         // What is, and what was.
         _follower = new ClusterFollower(time);
@@ -80,7 +79,7 @@ internal sealed class ServiceParts : IAsyncDisposable
         var policies = _policies = new PolicyDesk(agent, documents, _follower, machines, vaults, _fleet, format,
             schema);
         var policyJobs = new PolicyJobService(agent, policies, vaults, format, _fleet, _repository);
-        var keeper = new PolicyKeeper(policies, policyJobs, loggers.CreateLogger<PolicyKeeper>());
+        var keeper = new PolicyKeeper(policies, policyJobs, _follower, format, loggers.CreateLogger<PolicyKeeper>());
         var expiry = new Histories.RetentionPreviews(agent, policies, vaults, probes, _follower, format, time);
         var unmanaged = new Histories.UnmanagedService(agent, policies, policyJobs, vaults, expiry);
         var catalogue = new CatalogueKeeper(vaults, _repository, time, loggers.CreateLogger<CatalogueKeeper>());
@@ -103,6 +102,7 @@ internal sealed class ServiceParts : IAsyncDisposable
         AlertSettings AlertSettingsNow() => alertDesk.Settings with
         {
             StoresOutcomes = format.Known >= Contracts.Policies.PolicyJobKeys.SinceFormat,
+            StoresPausedDelays = format.Known >= Contracts.Policies.PolicyJobKeys.SinceFormat,
             IsDeleted = subject => _follower.Status is { } status && AlertSubjects.IsDeleted(
                 subject, status, policies.All.Select(one => one.Name), vaults.All.Select(one => one.Name),
                 alertDesk.Channels.Select(one => one.Name)),
@@ -184,7 +184,7 @@ internal sealed class ServiceParts : IAsyncDisposable
             .. new ApprovalOperations(_approvals, () => settings.Current.SecondPerson, time).All(),
         ]);
         Operations = [.. operations.Select(gate.Guard).Select(operation => operation.Masked())];
-        Routes = new ApiRoutes(people, _limits, new Idempotency(_repository), new ConnectionGuard(time), settings);
+        Routes = new ApiRoutes(people, limits, new Idempotency(_repository), new ConnectionGuard(time), settings);
         Metrics = new MetricsText(_follower, _alerts, compliance, coverage, _repository, _collector, syncWatch, databaseWatch, fleetWatch, history, options,
             [
                 new VaultMetrics(vaults, probes, _capacity).Write, _reports.WriteMetrics,
@@ -195,7 +195,9 @@ internal sealed class ServiceParts : IAsyncDisposable
 
         // A change of a document, such as an alert rule or a policy, is an input of nearly everything.
         object Cluster() => (_follower.View, _follower.IsCurrent, documents.Version, time.Jumps);
-        object Protection() => (Cluster(), sights.All, _repository.State, _repository.Version);
+        object History() => (_repository.State, _repository.Version);
+        object Protection() => (Cluster(), sights.All, History());
+        object Compiled() => (_follower.View?.Roles, _follower.IsCurrent, policies.Inputs);
         Rule Polling(Func<CancellationToken, Task<TimeSpan>> runAsync, TimeSpan interval) =>
             new(runAsync, Cluster) { FirstDelay = interval, Rest = _ => interval };
 
@@ -205,7 +207,7 @@ internal sealed class ServiceParts : IAsyncDisposable
             FirstDelay = AlertWatch.Interval,
             Rest = took => took * 20 < AlertWatch.Interval ? took * 20 : AlertWatch.Interval,
         };
-        Rule[] rules =
+        Rules =
         [
             new(history.RunAsync, () => (Protection(), history.Retries)),
             new(machines.RunAsync, () => _follower.Status),
@@ -215,14 +217,21 @@ internal sealed class ServiceParts : IAsyncDisposable
             new(probes.RunAsync, () => (_follower.View is null, vaults.All, vaults.Changed)),
             new(keeper.RunAsync, () => null) { FirstDelay = PolicyKeeper.FirstDelay },
             new(jobKeeper.RunAsync, () => (_follower.View?.Jobs, time.Jumps)),
-            new(coverage.RunAsync, () => (Protection(), probes.Version, topology.Version))
+            new(coverage.RunAsync, () => (Cluster(), History(), policies.Inputs, probes.Version,
+                topology.InputsOf(sights.All), fleetWatch.Latest?.Exists))
             {
                 Rest = coverage.RestAfter,
             },
-            new(compliance.RunAsync, Protection) { Rest = ComplianceWatch.RestAfter },
-            Alerting(alertWatch.ObserveClusterAsync, () => (Cluster(), _repository.State, probes.Version)),
-            Alerting(alertWatch.ObserveJobsAsync, () => (Cluster(), sights.All)),
-            Alerting(alertWatch.ObserveUnconfirmedAsync, () => (Cluster(), sights.All)),
+            new(compliance.RunAsync, () => (Compiled(), _follower.Status, _follower.View?.Jobs, History(), time.Jumps))
+            {
+                Rest = ComplianceWatch.RestAfter,
+            },
+            new(compliance.SampleAsync, () => (compliance.HasReported, _repository.State)),
+            Alerting(alertWatch.ObserveClusterAsync,
+                () => (Cluster(), _repository.State, probes.Version, history.Version)),
+            Alerting(stop => alertWatch.ObserveJobsAsync(alertDesk.Rules, stop),
+                () => (Cluster(), sights.All, certificates.Version)),
+            Alerting(alertWatch.ObserveUnconfirmedAsync, () => (Compiled(), documents.Version)),
             Alerting(stop => alertWatch.ObserveObjectivesAsync(alertDesk.Rules, stop),
                 () => (compliance.Inputs, documents.Version, time.Jumps)),
             Polling(recoveryWatch.RunAsync, RecoveryWatch.Interval),
@@ -230,7 +239,10 @@ internal sealed class ServiceParts : IAsyncDisposable
             Polling(databaseWatch.RunAsync, DatabaseWatch.Interval),
             Polling(fleetWatch.RunAsync, FleetWatch.Interval) with { FirstDelay = TimeSpan.Zero },
             Polling(_reports.RunAsync, ReportWatch.Interval),
-            Polling(_capacity.RunAsync, CapacityWatch.Tick) with { Inputs = () => (Protection(), probes.Version) },
+            Polling(_capacity.RunAsync, CapacityWatch.Tick) with
+            {
+                Inputs = () => (Protection(), probes.Version, fleetWatch.Latest?.Exists),
+            },
             new(_heartbeat.RunAsync, () => (documents.Version, alertWatch.IsWatching)),
             new(_approvals.RunAsync, () => documents.Version),
             .. _signIn.Rules(_alerts),
@@ -238,7 +250,7 @@ internal sealed class ServiceParts : IAsyncDisposable
         _loops =
         [
             feed.RunAsync, _repository.KeepAsync, _collector.RunAsync, retention.RunAsync, _alerts.RunAsync,
-            catalogue.RunAsync, stop => _signIn.RunAsync(_alerts, stop), stop => _scheduler.RunAsync(rules, stop),
+            catalogue.RunAsync, stop => _signIn.RunAsync(_alerts, stop), stop => _scheduler.RunAsync(Rules, stop),
         ];
     }
 
@@ -247,6 +259,13 @@ internal sealed class ServiceParts : IAsyncDisposable
 
     /// <summary>Gets what leads to them.</summary>
     public ApiRoutes Routes { get; }
+
+    /// <summary>Gets the background work that the scheduler runs.</summary>
+    public IReadOnlyList<Rule> Rules { get; }
+
+    /// <summary>Gets the parts that the rules cannot run without.</summary>
+    public (ClusterFollower Follower, RepositoryDatabase Repository, AlertService Alerts) Core =>
+        (_follower, _repository, _alerts);
 
     /// <summary>Gets where the service is.</summary>
     public ServiceStanding Standing { get; }
@@ -271,7 +290,6 @@ internal sealed class ServiceParts : IAsyncDisposable
         _heartbeat.Dispose();
         _policies.Dispose();
         _webhooks.Dispose();
-        _limits.Dispose();
         _fleet.Dispose();
         _signIn.Dispose();
         await _repository.DisposeAsync();

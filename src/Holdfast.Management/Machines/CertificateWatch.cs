@@ -14,6 +14,9 @@ internal sealed class CertificateWatch(AgentLink agent, ClusterFollower follower
     private readonly ConcurrentDictionary<string, IReadOnlyList<CertificateInfo>> _known = new(StringComparer.Ordinal);
     private readonly NodeRounds _rounds = new(follower, Interval, time);
 
+    /// <summary>Gets a number that grows whenever a node has reported its certificates.</summary>
+    public int Version { get; private set; }
+
     /// <summary>Looks at a node that was never seen soon, at every one each ten minutes.</summary>
     public Task<TimeSpan> RunAsync(CancellationToken cancellationToken) =>
         _rounds.RunAsync(node => LookAsync(node.Name, cancellationToken));
@@ -26,7 +29,9 @@ internal sealed class CertificateWatch(AgentLink agent, ClusterFollower follower
         try
         {
             var told = await agent.CallAsync(NodesApi.Test.At(node), cancellationToken);
-            if (told.Works) _known[node] = told.Certificates;
+            if (!told.Works) return;
+            _known[node] = told.Certificates;
+            Version++;
         }
         catch (HoldfastException)
         {

@@ -32,6 +32,9 @@ internal sealed class PolicyDesk(AgentLink agent, Documents documents, ClusterFo
     /// <summary>Gets every policy.</summary>
     public ImmutableArray<Policy> All => documents.Find(Document, PolicyJson.Default.PoliciesRecord)?.Policies ?? [];
 
+    /// <summary>Gets a value that is equal for as long as every policy compiles to the same jobs.</summary>
+    public object Inputs => (All, vaults.All, machines.Inventory(), Histories);
+
     /// <summary>The same as people read them: each with its revision.</summary>
     public static Policy Numbered(Policy policy) => policy with { Revision = Revisions.Of(policy, PolicyJson.Default.Policy) };
 

@@ -1,17 +1,30 @@
 using Holdfast.Contracts.Policies;
+using Holdfast.Management.Hosting;
+using Holdfast.Management.Recoveries;
 using Microsoft.Extensions.Logging;
 
 namespace Holdfast.Management.Policies;
 
 /// <summary>Makes the jobs follow their policies when a vault or the inventory changes (ADR 162).</summary>
-internal sealed partial class PolicyKeeper(PolicyDesk policies, PolicyJobService jobs, ILogger<PolicyKeeper> logger)
+internal sealed partial class PolicyKeeper(
+    PolicyDesk policies,
+    PolicyJobService jobs,
+    ClusterFollower follower,
+    FormatGuard formats,
+    ILogger<PolicyKeeper> logger
+)
 {
     public static readonly TimeSpan Interval = TimeSpan.FromMinutes(2);
     public static readonly TimeSpan FirstDelay = TimeSpan.FromSeconds(20);
 
+    private object? _reconciled;
+
+    /// <summary>Does a round, unless the last one left nothing to do and its inputs are the same.</summary>
     public async Task<TimeSpan> RunAsync(CancellationToken cancellationToken)
     {
-        await ReconcileAsync(_ => true, cancellationToken);
+        object inputs = (follower.View?.Roles, policies.Inputs, formats.Known);
+        if (!follower.IsCurrent || !inputs.Equals(_reconciled))
+            _reconciled = await ReconcileAsync(_ => true, cancellationToken) is [] ? inputs : null;
         return Interval;
     }
 

@@ -58,6 +58,20 @@ internal sealed partial class ReportScheduler(
         }
     }
 
+    /// <summary>Whether a report is due now or will be within some time. An unknown time zone counts as due.</summary>
+    public bool IsAnyDueWithin(TimeSpan pause)
+    {
+        var at = time.GetUtcNow() + pause - CollectionDelay;
+        try
+        {
+            return store.All.Any(scheduled => scheduled.DuePeriod(at) is not null);
+        }
+        catch (HoldfastException)
+        {
+            return true;
+        }
+    }
+
     private async Task SendIfDueAsync(ScheduledReport scheduled, CancellationToken stopping, CancellationToken grace)
     {
         var now = time.GetUtcNow();

@@ -28,7 +28,7 @@ internal sealed partial class ReportWatch(
             _sending = scheduler.SendDueAsync(cancellationToken);
             await _sending;
             await alerts.TellAsync(new AlertInput.Observed(Source, Signals()), cancellationToken);
-            return store.All.Any() ? Interval : Feed.Rule.Refresh;
+            return Feed.Lookahead.Pause(pause => !scheduler.IsAnyDueWithin(pause), Interval);
         }
         catch (HoldfastException error)
         {

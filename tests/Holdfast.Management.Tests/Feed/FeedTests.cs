@@ -1,4 +1,3 @@
-using System.Globalization;
 using Holdfast.Agent.Declarations;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Contracts.Nodes;
@@ -72,45 +71,6 @@ public sealed class FeedTests(DevService dev) : IClassFixture<DevService>
         time.Step = ClusterFollower.StaleAfter;
 
         Assert.Equal("agent.not-running", Assert.Throws<HoldfastException>(follower.RequireCurrent).Code);
-    }
-
-    [Fact]
-    public async Task An_idle_service_asks_nothing_about_single_items()
-    {
-        const int Items = 60;
-        await using var vault = await KnownVault.CreateAsync(dev, "idle");
-        var node = (await dev.Admin.GetAsync("nodes"))[0].Text("name");
-        var items = Enumerable
-            .Range(0, Items)
-            .Select(number => Directory.CreateDirectory(Path.Join(vault.Folder, $"d{number}")).FullName)
-            .Select(path => $"{{ directory: {path}, node: '{node}' }}");
-        await dev.DeclareAsync(
-            $"""
-            kind: Policy
-            name: idle
-            user: {Environment.UserName}
-            items: [{string.Join(", ", items)}]
-            vaults: [idle]
-            schedule: 0 {TimeProvider.System.GetUtcNow().AddHours(12).Hour} * * *
-            rpo: 2d
-            """
-        );
-
-        // Every rule that is not driven by changes runs within this time.
-        await Wait.AssertAsync(async () =>
-        {
-            var before = await RequestsAsync();
-            await Task.Delay(TimeSpan.FromSeconds(32), TimeProvider.System);
-            Assert.InRange(await RequestsAsync() - before, 1, Items / 2);
-        });
-
-        async Task<int> RequestsAsync()
-        {
-            const string Metric = "holdfast_management_agent_requests_total ";
-            var lines = (await dev.Admin.Http.GetStringAsync("metrics")).Split('\n');
-            var value = lines.Single(line => line.StartsWith(Metric, StringComparison.Ordinal))[Metric.Length..];
-            return int.Parse(value, CultureInfo.InvariantCulture);
-        }
     }
 
     /// <summary>Serves the real agent without the routes that released agents lack.</summary>

@@ -18,6 +18,9 @@ internal sealed class InvalidPolicies
 
     private Dictionary<string, TimeSpan> _since = [];
 
+    /// <summary>Gets whether a policy was invalid at the last look.</summary>
+    public bool IsWaiting => _since.Count > 0;
+
     /// <param name="open">The subjects of this source's open alerts, which a restart must not close.</param>
     /// <param name="now">A monotonic clock.</param>
     public ImmutableArray<AlertSignal> Observe(
