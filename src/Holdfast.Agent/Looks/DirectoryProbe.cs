@@ -9,6 +9,9 @@ namespace Holdfast.Agent.Looks;
 /// </summary>
 internal static class DirectoryProbe
 {
+    // .NET looks for a bare name in the current directory before PATH, and many directories have a "test".
+    private const string Program = "/usr/bin/test";
+
     /// <returns>The vault's directory; null if the location is no absolute path, or the file was not found.</returns>
     /// <exception cref="HoldfastException">Code <c>look.timeout</c>.</exception>
     public static async Task<string?> FindVaultAsync(string location, TimeProvider time, CancellationToken token)
@@ -16,7 +19,7 @@ internal static class DirectoryProbe
         if (!location.StartsWith('/') || location.Contains('\0', StringComparison.Ordinal))
             return null;
         var directory = Path.GetFullPath(location);
-        var spec = new ProcessSpec("test", ["-f", Path.Join(directory, "config")]) { WorkingDirectory = "/" };
+        var spec = new ProcessSpec(Program, ["-f", Path.Join(directory, "config")]) { WorkingDirectory = "/" };
         try
         {
             var result = await ProcessRunner.RunAsync(spec, new() { TimeLimit = OwnCommand.Limit, Time = time }, token);
