@@ -18,7 +18,7 @@ public sealed class PolicyChecksTests
     {
         var policy = Gold with { Schedule = Gold.Schedule with { Required = [.. required] } };
 
-        var compiled = PolicyCompiler.Compile(policy, [Office with { Node = "a" }], Inventory, Schema);
+        var compiled = PolicyCompiler.Compile(policy, [Office with { Node = "a" }], PolicySamples.Inventory, Schema);
 
         Assert.Equal(warns, compiled.Warnings.Any(warning => warning.Field == "schedule.required"));
     }
