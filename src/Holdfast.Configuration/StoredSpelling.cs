@@ -37,7 +37,7 @@ public static partial class StoredSpelling
 
     [return: NotNullIfNotNull(nameof(text))]
     public static string? Schedule(string? text) =>
-        text is null ? null : Phrase(text) ?? CronExpression.Normalize(text);
+        text is null ? null : Phrase(text) ?? WordedSchedule.ToCron(text) ?? CronExpression.Normalize(text);
 
     public static ImmutableSortedDictionary<string, string> Retention(ImmutableSortedDictionary<string, string> rules)
     {
@@ -60,7 +60,11 @@ public static partial class StoredSpelling
             "check-interval" or "duplicate-check" or "owner-timeout" or "ttl" or "write-timeout" => Duration(text),
             "command-timeout" or "delay" or "full-every" or "jitter" or "late" or "remove-after" => Duration(text),
             "append-only" or "hosts" or "read-only" or "use-network-name" => Boolean(text, "yes", "no"),
-            "allow-empty" or "boot" or "key-cache" or "one-file-system" => Boolean(text, "on", "off"),
+            "allow-empty" or "boot" or "exclude-caches" or "key-cache" or "one-file-system" => Boolean(
+                text,
+                "on",
+                "off"
+            ),
             "forget" or "immediate" or "overwrite" or "read-all-packs" or "replace-source" or "seed" => Boolean(
                 text,
                 "on",
@@ -95,6 +99,7 @@ public static partial class StoredSpelling
         string[]? words = keywords switch
         {
             ["on-demand" or "continuous"] => keywords,
+            ["on", "demand"] => ["on-demand"],
             ["every", _, .., "from", "end"] => ["every", Interval(typed[1..^2]), "from", "end"],
             ["every" or "continuous" or "run-within", _, ..] => [keywords[0], Interval(typed[1..])],
             _ => null,

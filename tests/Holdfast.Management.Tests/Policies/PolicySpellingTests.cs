@@ -37,6 +37,19 @@ public sealed class PolicySpellingTests
         Assert.Equal(Stored(Read(Released)), Stored(typed));
     }
 
+    [Theory]
+    [InlineData("Daily at 03:30", "30 3 * * *")]
+    [InlineData("weekdays at 8:05", "5 8 * * 1-5")]
+    [InlineData("Sundays at 00:00", "0 0 * * 0")]
+    [InlineData("Saturdays at 23:59", "59 23 * * 6")]
+    [InlineData("Monthly on day 28 at 04:00", "0 4 28 * *")]
+    [InlineData("Every 6 hours", "every 6h")]
+    [InlineData("On demand", "on-demand")]
+    [InlineData("Daily at 24:00", "Daily at 24:00")]
+    [InlineData("Monthly on day 31 at 04:00", "Monthly on day 31 at 04:00")]
+    public void A_schedule_may_be_written_as_the_console_shows_it(string words, string stored) =>
+        Assert.Equal(stored, new PolicySchedule { When = words }.When);
+
     [Fact]
     public void So_is_JSON()
     {
