@@ -92,6 +92,8 @@ public static class JobKinds
                 RecordFormat.RequireKey(key, CheckJob.HealingFormat, format, $"Job {role.Name}");
             foreach (var key in Policies.PolicyJobKeys.NewKeys.Where(job.Properties.ContainsKey))
                 RecordFormat.RequireKey(key, Policies.PolicyJobKeys.SinceFormat, format, $"Job {role.Name}");
+            foreach (var key in BackupExclusions.Properties.Select(rule => rule.Name).Where(job.Properties.ContainsKey))
+                RecordFormat.RequireKey(key, BackupExclusions.SinceFormat, format, $"Job {role.Name}");
             if (job.Properties.ContainsKey("boot"))
                 RecordFormat.RequireKey("boot", 2, format, $"Job {role.Name}");
             if (job.Properties.ContainsKey(BackupSettings.ConsistencyKey))

@@ -20,6 +20,9 @@ public sealed record PolicyThing
     /// <summary>Gets patterns of what is left out.</summary>
     public ImmutableArray<string> Exclude { get; init => field = value.IsDefault ? [] : value; } = [];
 
+    /// <summary>Gets what is excluded in other ways; null for nothing. Needs record format 5.</summary>
+    public Jobs.BackupExclusions? Exclusions { get; init => field = value?.OrNull(); }
+
     /// <summary>Gets whether a backup may find it without data. Null means no.</summary>
     public bool? AllowEmpty { get; init => field = value == true ? true : null; }
 

@@ -116,7 +116,11 @@ internal static class SnapshotMatcher
                 && WasInPlace(content, item, data);
         }
 
-        return isHeld && !content.Facts.Excludes.Any(pattern => Excludes(pattern, data.Path));
+        return isHeld
+            && !content.Facts.Excludes.Any(pattern => Excludes(pattern, data.Path))
+            && !(content.Facts.ExcludesIgnoringCase ?? []).Any(pattern =>
+                Excludes(pattern.ToUpperInvariant(), data.Path.ToUpperInvariant())
+            );
     }
 
     // Without the disk, a backup of that path read an empty mount point.

@@ -80,6 +80,7 @@ internal sealed record VaultJobFacts(
                 Machine = Options is BackupJob { Machine: true },
                 DatabaseBackup = (Options as DatabaseJob)?.Settings.Type,
                 Excludes = (Options as BackupJob)?.Exclude ?? [],
+                ExcludesIgnoringCase = (Options as BackupJob)?.Exclusions?.IgnoringCase,
             }
         );
 

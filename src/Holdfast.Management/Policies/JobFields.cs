@@ -45,6 +45,7 @@ internal static class JobFields
             ("vault" or "password-file" or "heal-from" or "heal-password-files", _) => "vaults",
             ("user", _) => "user",
             ("paths" or "path" or "exclude" or "database" or "role" or "engine" or "data" or "spool" or "superuser" or "socket", _) => "things",
+            _ when Contracts.Jobs.BackupExclusions.Properties.Any(rule => rule.Name == key) => "things",
             _ => ScheduleWords.All.Any(rule => rule.Name == key) ? $"schedule.{ScheduleWords.InJson(key)}{rest}" : field,
         };
     }

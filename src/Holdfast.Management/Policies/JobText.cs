@@ -18,6 +18,8 @@ internal sealed class JobText(string name, string run)
 
     public JobText Add(string key, PropertyValue? value) => Done(_fields.Add(key, value));
 
+    public JobText Add(Contracts.Jobs.BackupExclusions? exclusions) => Done(_fields.Add(exclusions));
+
     /// <summary>When and how it works, as its policy says.</summary>
     public JobText Add(PolicySchedule schedule, IEnumerable<string>? except = null)
     {

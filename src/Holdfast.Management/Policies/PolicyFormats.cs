@@ -39,6 +39,9 @@ internal static class PolicyFormats
         return
         [
             .. policy.Things.SelectMany(item => kinds.Of(item).FindNewKeys(item)),
+            .. policy
+                .Things.SelectMany(item => item.Exclusions?.Keys() ?? [])
+                .Select(one => (one.Key, BackupExclusions.SinceFormat)),
             .. keys.Where(key => key.IsUsed).Select(key => (key.Key, key.Format)),
             .. (policy.Fleet ?? []).SelectMany(item => kinds.Of(item).FindNewKeys(item)),
         ];

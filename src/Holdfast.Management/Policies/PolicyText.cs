@@ -131,7 +131,7 @@ public static class PolicyText
     private static YamlBuilder WriteThing(PolicyThing thing, ItemKind kind, bool documentedKeys)
     {
         var node = new YamlBuilder().Add(documentedKeys ? kind.DocumentedWord : kind.Word, thing.Name)
-            .Add("node", thing.Node).Add("with", thing.With).Add("exclude", thing.Exclude)
+            .Add("node", thing.Node).Add("with", thing.With).Add("exclude", thing.Exclude).Add(thing.Exclusions)
             .Add("file-systems", thing.FileSystems)
             .Add("allow-empty", thing.AllowEmpty == true ? "on" : null);
         if (thing.SqlServer is { } sqlServer) node.Add(SqlServerSource.Key, sqlServer);
@@ -247,6 +247,9 @@ public static class PolicyText
         var thing = new PolicyThing
         {
             Kind = kind ?? default, Name = name ?? "", Node = node, With = fields.TakeText("with"), Exclude = Texts(fields, "exclude"), FileSystems = Texts(fields, "file-systems"),
+            Exclusions = BackupExclusions.Read(
+                key => Texts(fields, key), fields.TakeBoolean(BackupExclusions.CachesKey, false),
+                fields.TakeText(BackupExclusions.LargerThanKey)),
             AllowEmpty = fields.TakeBoolean("allow-empty", false),
             SqlServer = ReadSqlServer(fields, reading),
             Server = Within(fields, "server", reading) is { } server ? ReadServer(server) : null,

@@ -18,6 +18,9 @@ public sealed record ProtectedThing(ThingKind Kind, string Name, string? Node, s
     /// <summary>Gets whether a backup may find it without data.</summary>
     public bool AllowEmpty { get; init; }
 
+    /// <inheritdoc cref="PolicyThing.Exclusions"/>
+    public Contracts.Jobs.BackupExclusions? Exclusions { get; init; }
+
     /// <summary>Gets the SQL Server database that is staged in its directory.</summary>
     public IReadOnlyDictionary<string, string>? SqlServer { get; init; }
 

@@ -69,11 +69,12 @@ internal static class RoleBackups
 
     private static ProtectedThing? Combine(string role, List<ProtectedThing> disks, Action<string> warn)
     {
-        if (ExcludesOf(disks) is not { } excludes)
+        var exclusions = disks.Select(disk => new YamlBuilder().Add(disk.Exclusions).ToString()).Distinct();
+        if (exclusions.Count() > 1 || ExcludesOf(disks) is not { } excludes)
         {
             warn(
                 $"have exclude patterns for the disks of role {role} that cannot be combined, so each disk is backed up "
-                    + "at a different time. Give all of them the same patterns."
+                    + "at a different time. Give all of them the same exclusions."
             );
             return null;
         }
@@ -87,6 +88,7 @@ internal static class RoleBackups
         return new(ThingKind.SharedVolume, name, null, role, [.. disks.SelectMany(disk => disk.Paths)], excludes)
         {
             AllowEmpty = allowEmpty,
+            Exclusions = disks[0].Exclusions,
         };
     }
 

@@ -48,7 +48,7 @@ internal static class ThingResolver
                     problems.Add(new(field, $"repeats {one.Name}. Each sql-server item needs its own directory."));
                 if (twin?.Server is { } first && one.Server is { } second && first.Data != second.Data)
                     problems.Add(new(field, $"repeats the name {one.Name}. Give each database server its own."));
-                found[one.Key] = one with { AllowEmpty = thing.AllowEmpty == true };
+                found[one.Key] = one with { AllowEmpty = thing.AllowEmpty == true, Exclusions = thing.Exclusions };
             }
         }
 

@@ -30,6 +30,9 @@ internal sealed class YamlBuilder
     public YamlBuilder Add(string key, PropertyValue? value) =>
         value is null ? this : value.Text is { } text ? Add(key, text) : value.Items is { } items ? Add(key, items) : Add(key, value.Entries!);
 
+    public YamlBuilder Add(Contracts.Jobs.BackupExclusions? exclusions) =>
+        (exclusions?.Keys() ?? []).Aggregate(this, (map, entry) => map.Add(entry.Key, entry.Value));
+
     public YamlBuilder Add(string key, YamlBuilder inner)
     {
         if (inner._fields.Children.Count > 0) _fields.Add(key, inner._fields);

@@ -67,6 +67,7 @@ internal static class VaultLines
             Excludes = snapshot.Excludes.Union(snapshot.Facts.Coverage?.Excludes ?? []).ToList() is { Count: > 0 } all
                 ? all
                 : null,
+            ExcludesIgnoringCase = snapshot.Facts.Coverage?.ExcludesIgnoringCase is [_, ..] patterns ? patterns : null,
         };
 
     public static NodeLine ToLine(this FoundNode found, Snapshot? snapshot = null) =>

@@ -6,7 +6,6 @@ using Holdfast.Contracts.Formatting;
 using Holdfast.Protection.Backups;
 using Holdfast.Protection.FileBackups;
 using Holdfast.Protection.Hooks;
-using Holdfast.Protection.Patterns;
 using Holdfast.Protection.Sources;
 using Holdfast.Protection.Volumes;
 using Holdfast.Protection.VolumeSnapshots;
@@ -131,18 +130,20 @@ internal sealed class TreeBackupOptions
             throw new UsageException("argument-missing", "--min-size needs --stdin or --stdin-from-command.");
         if (isStream == hasSources) throw new UsageException(isStream ? "paths-and-stdin" : "paths-missing", isStream ? "Paths and file lists cannot be combined with --stdin or --stdin-from-command." : "No source was given.", "Name paths, or use --files-from, --stdin or --image.");
         var paths = IsMachine(run) ? [] : _lists.Read(run, named, onWarning);
-        string[] excludes = [.. run.Get(_excludes), .. run.Get(_excludeFiles).SelectMany(file => PatternFile.Read(file, onWarning))];
+        var exclusions = new Contracts.Jobs.BackupExclusions
+        {
+            IgnoringCase = run.Get(_excludesIgnoringCase),
+            Files = run.Get(_excludeFiles),
+            FilesIgnoringCase = run.Get(_excludeFilesIgnoringCase),
+            IfPresent = run.Get(_ifPresent),
+            Caches = run.Get(_caches),
+            LargerThan = run.Get(_largerThan),
+        };
+        var filter = Workers.Jobs.ExclusionFilter.Create(run.Get(_excludes), exclusions, onWarning);
         var trees = new BackupRequest
         {
             Sources = [.. paths.Select(path => new BackupSource(path))],
-            Filter = new()
-            {
-                Excludes = new(excludes),
-                ExcludesIgnoringCase = new([.. run.Get(_excludesIgnoringCase), .. run.Get(_excludeFilesIgnoringCase).SelectMany(file => PatternFile.Read(file, onWarning))], ignoreCase: true),
-                IfPresent = [.. run.Get(_ifPresent).Select(DirectoryTag.Parse), .. run.Get(_caches) ? [SourceFilter.CacheDirectory] : Array.Empty<DirectoryTag>()],
-                LargerThan = run.Get(_largerThan) is { } size ? SizeText.Parse(size) : null,
-                OneFileSystem = run.Get(_oneFileSystem),
-            },
+            Filter = filter with { OneFileSystem = run.Get(_oneFileSystem) },
             WithAccessTime = run.Get(_withAccessTime),
             IgnoreInode = run.Get(_ignoreInode),
             IgnoreChangeTime = run.Get(_ignoreChangeTime),
@@ -156,7 +157,7 @@ internal sealed class TreeBackupOptions
             Trees = trees,
             Host = HostOf(run),
             Tags = run.Get(_tags),
-            Excludes = excludes,
+            Excludes = [.. filter.Excludes.Texts],
             Time = TimeOf(run),
             Parent = run.Get(_parent),
             Force = run.Get(_force),

@@ -155,7 +155,11 @@ internal static class ConfigurationReference
             | `machine` | A node or a pattern, for a bootable [machine backup](../guides/machine-backup.md). | |
             | `cluster` | `"*"`, for its [manifest](../guides/prepare-for-disaster.md#protect-the-cluster). | |
             | `with` | The role that the item moves with. | none |
-            | `exclude` | Patterns to exclude. | none |
+            | `exclude`, `iexclude` | Patterns to exclude. Those of `iexclude` ignore case. | none |
+            | `exclude-file`, `iexclude-file` | Files of such patterns, on the node that runs the backup. | none |
+            | `exclude-if-present` | Marker files that exclude their directory: `NAME` or `NAME:HEADER`. | none |
+            | `exclude-caches` | `on` excludes directories with a `CACHEDIR.TAG` file. | `off` |
+            | `exclude-larger-than` | The size above which a file is excluded. | no limit |
             | `sql-server` | Experimental. A [SQL Server database](sql-server.md) to stage in the directory. | none |
             | `allow-empty` | `on` accepts a source that has become empty, is fully excluded or is only a symlink. | `off` |
             | `file-systems` | Match only volumes with these file systems. | any |

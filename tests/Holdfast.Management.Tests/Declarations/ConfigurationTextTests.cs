@@ -21,7 +21,8 @@ public sealed class ConfigurationTextTests
         user: root
         items:
           - { database: orders, node: a, with: db, exclude: [x], file-systems: [xfs], allow-empty: on,
-              sql-server: { database: d },
+              iexclude: [x], exclude-file: [/x], iexclude-file: [/x], exclude-if-present: [x], exclude-caches: on,
+              exclude-larger-than: 1G, sql-server: { database: d },
               server: { engine: mysql, data: /d, spool: /s, user: u, socket: /k, binary-log: on, option-file: /o,
                         password-secret: s, clone-directory: /c, programs: /p } }
         fleet:

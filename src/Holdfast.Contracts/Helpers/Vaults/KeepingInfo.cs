@@ -57,6 +57,9 @@ public sealed record SnapshotLine(
 
     /// <summary>Gets its exclude patterns; null if it has none.</summary>
     public IReadOnlyList<string>? Excludes { get; init; }
+
+    /// <summary>Gets its exclude patterns that ignore case; null if it has none.</summary>
+    public IReadOnlyList<string>? ExcludesIgnoringCase { get; init; }
 }
 
 /// <summary>A group of snapshots.</summary>

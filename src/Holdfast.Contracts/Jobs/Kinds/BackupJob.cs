@@ -15,7 +15,8 @@ public sealed record BackupJob(
     bool OneFileSystem,
     bool AllowEmpty,
     bool Machine = false,
-    SqlServerSource? SqlServer = null
+    SqlServerSource? SqlServer = null,
+    BackupExclusions? Exclusions = null
 ) : VaultJob(Vault)
 {
     /// <summary>The figure of a run whose reason names files that kept changing. Other runs omit it.</summary>
@@ -38,6 +39,7 @@ public sealed record BackupJob(
                     "Volumes to include (in) or exclude (out), by mount point. For unlisted volumes, paths decides."
                 ),
                 List("exclude", "Patterns to exclude from the backup."),
+                .. BackupExclusions.Properties,
                 Text(
                     "source",
                     "What a backup job reads: auto (a volume snapshot if supported, otherwise live files; the default), live (live files) or snapshot (require a btrfs or LVM snapshot). With auto, only machine backups, a policy's jobs and jobs with consistency above live use LVM."
@@ -78,7 +80,9 @@ public sealed record BackupJob(
         reader.CheckAbsolute("volumes", volumes.Keys);
         foreach (var (volume, setting) in volumes.Where(volume => volume.Value is not ("in" or "out")))
             reader.Refuse($"volumes.{volume}", $"is '{setting}'; it must be in or out.");
-        var mayOmitFiles = volumes.Count > 0 || reader.List("exclude").Count > 0 || reader.Switch("allow-empty");
+        var exclusions = BackupExclusions.Read(reader);
+        var excludes = volumes.Count > 0 || reader.List("exclude").Count > 0 || exclusions is not null;
+        var mayOmitFiles = excludes || reader.Switch("allow-empty");
         var sqlServer = reader.Map(SqlServerSource.Key) is { Count: > 0 } settings
             ? SqlServerSource.Read(settings, paths, mayOmitFiles, (key, problem) => reader.Refuse(key, problem))
             : null;
@@ -93,7 +97,8 @@ public sealed record BackupJob(
             reader.Switch("one-file-system"),
             reader.Switch("allow-empty"),
             isMachine,
-            sqlServer
+            sqlServer,
+            exclusions
         );
     }
 }

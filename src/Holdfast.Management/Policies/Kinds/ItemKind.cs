@@ -105,6 +105,7 @@ public abstract class ItemKind
             .Add("allow-empty", item.AllowEmpty ? "on" : null)
             .With(files => AddSources(files, item))
             .Add("exclude", item.Exclude)
+            .Add(item.Exclusions)
             .Add("tags", TagsOf(item));
 
     /// <summary>

@@ -19,10 +19,29 @@ internal static class ItemValidator
         }
 
         kind.Validate(item, report);
+        ValidateExclusions(item.Exclusions, report);
         if (item is { With: not null, Node: not null })
             report("with", "cannot be combined with 'node'.");
         foreach (var (key, field) in refused)
             report(field, Refusal(key, kind));
+    }
+
+    private static void ValidateExclusions(BackupExclusions? exclusions, Action<string, string> report)
+    {
+        var keys = (exclusions?.Keys() ?? []).ToDictionary();
+        foreach (var (key, value) in keys)
+        {
+            if (value.Items?.Any(text => string.IsNullOrWhiteSpace(text) || text.Any(char.IsControl)) == true)
+            {
+                report(key, "has an entry that is empty or contains a control character.");
+                return;
+            }
+        }
+
+        var reader = new JobOptionsReader("", keys);
+        BackupExclusions.Read(reader);
+        foreach (var (key, problem) in reader.Errors.Concat(reader.ValueProblems))
+            report(key, problem);
     }
 
     private static IEnumerable<(ItemKeys Key, string Field)> GivenKeys(PolicyThing item)
@@ -34,6 +53,7 @@ internal static class ItemValidator
             (ItemKeys.Node, "node", item.Node is not null),
             (ItemKeys.FileSystems, "fileSystems", !item.FileSystems.IsEmpty),
             (ItemKeys.Exclude, "exclude", !item.Exclude.IsEmpty),
+            .. (item.Exclusions?.Keys() ?? []).Select(one => (ItemKeys.Exclude, one.Key, true)),
             (ItemKeys.AllowEmpty, "allowEmpty", item.AllowEmpty == true),
             (ItemKeys.Server, "server", item.Server is not null),
         ];

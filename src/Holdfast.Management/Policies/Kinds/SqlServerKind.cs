@@ -33,7 +33,8 @@ internal sealed class SqlServerKind : DirectoryKind
     {
         if (item is { Node: null, With: null })
             report(SqlServerSource.Key, "applies only to a directory that has 'node' or 'with'.");
-        SqlServerSource.Read(item.SqlServer!, [item.Name], item.AllowEmpty == true || !item.Exclude.IsEmpty, report);
+        var mayOmitFiles = item.AllowEmpty == true || !item.Exclude.IsEmpty || item.Exclusions is not null;
+        SqlServerSource.Read(item.SqlServer!, [item.Name], mayOmitFiles, report);
         base.Validate(item, report);
     }
 

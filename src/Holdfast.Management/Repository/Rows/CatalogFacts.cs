@@ -50,6 +50,8 @@ public sealed record CatalogFacts
 
     public IReadOnlyList<string> Excludes { get; init; } = [];
 
+    public IReadOnlyList<string>? ExcludesIgnoringCase { get; init; }
+
     /// <inheritdoc cref="SnapshotLine.PathConsistency"/>
     public IReadOnlyDictionary<string, string>? PathConsistency { get; init; }
 
@@ -84,6 +86,7 @@ public sealed record CatalogFacts
                 Source = line.Source,
                 Volumes = line.Volumes,
                 Excludes = line.Excludes ?? [],
+                ExcludesIgnoringCase = line.ExcludesIgnoringCase,
                 PathConsistency = line.PathConsistency,
                 Devices = line.Devices,
                 FileSystems = line.FileSystems,

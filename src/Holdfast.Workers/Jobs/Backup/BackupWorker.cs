@@ -26,6 +26,8 @@ internal sealed class BackupWorker(TimeProvider time) : SnapshotWorker<BackupJob
     {
         reader.Try("source", () => SourceOf(job));
         reader.Try("exclude", () => new PatternList(job.Exclude));
+        reader.Try(BackupExclusions.IgnoringCaseKey, () => new PatternList([.. job.Exclusions?.IgnoringCase ?? []]));
+        reader.Try(BackupExclusions.IfPresentKey, () => job.Exclusions?.IfPresent?.Select(DirectoryTag.Parse).ToList());
     }
 
     protected override async Task<WorkerMessage.Result> RunAsync(
@@ -37,8 +39,10 @@ internal sealed class BackupWorker(TimeProvider time) : SnapshotWorker<BackupJob
     {
         if (job.Machine)
             MachineProbe.RequireRoot("A machine backup");
-        var (wanted, excludes) = Protected(job, assignment.Job);
-        excludes = [.. excludes, .. VmBackups.ExcludeRecoveryDirectories(assignment, wanted, talk)];
+        var (wanted, volumes) = Protected(job, assignment.Job);
+        var filter = ExclusionFilter
+            .Create(job.Exclude, job.Exclusions, warning => talk.Log($"warning: {warning}"))
+            .Excluding([.. volumes, .. VmBackups.ExcludeRecoveryDirectories(assignment, wanted, talk)]);
         // Its snapshot names only what it holds: else rules of how long to keep would count it in place of one that has all.
         var (paths, missing) = (wanted.Where(Path.Exists).ToList(), wanted.Where(path => !Path.Exists(path)).ToList());
         if (paths.Count == 0)
@@ -57,7 +61,7 @@ internal sealed class BackupWorker(TimeProvider time) : SnapshotWorker<BackupJob
             var trees = new BackupRequest
             {
                 Sources = job.Machine ? [] : [.. paths.Select(path => new BackupSource(path))],
-                Filter = new() { Excludes = new(excludes) },
+                Filter = filter,
                 Databases = new(Time)
                 {
                     PrefersBackupApi = assignment.MinimumConsistency() == SnapshotConsistency.Application,
@@ -82,7 +86,7 @@ internal sealed class BackupWorker(TimeProvider time) : SnapshotWorker<BackupJob
                 Trees = node.WithoutSecrets(trees),
                 Host = job.Host,
                 Tags = job.Settings.Tags,
-                Excludes = excludes,
+                Excludes = [.. filter.Excludes.Texts],
                 Paths = paths,
                 MissingPaths = missing,
                 HasParentPerPath = true,
@@ -188,7 +192,7 @@ internal sealed class BackupWorker(TimeProvider time) : SnapshotWorker<BackupJob
     private static (IReadOnlyList<string> Paths, IReadOnlyList<string> Excludes) Protected(BackupJob job, string name)
     {
         if (job.Machine)
-            return (["/"], job.Exclude);
+            return (["/"], []);
         var volumes = job.Volumes;
         var (wanted, unwanted) = (
             volumes.Where(volume => volume.Value == "in").Select(volume => volume.Key),
@@ -209,6 +213,6 @@ internal sealed class BackupWorker(TimeProvider time) : SnapshotWorker<BackupJob
                 $"Job {name} excludes all its volumes.",
                 "Include one: volumes: { /path: in }."
             );
-        return (paths, [.. job.Exclude, .. unwanted.Select(OtherVolumes.PatternOf)]);
+        return (paths, [.. unwanted.Select(OtherVolumes.PatternOf)]);
     }
 }
