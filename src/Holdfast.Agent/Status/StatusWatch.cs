@@ -35,8 +35,9 @@ internal sealed class StatusWatch(
         while (true)
         {
             var (state, stood, begun) = (feed.Current, standing(), time.GetTimestamp());
-            var status = await ReadChangeAsync(isCalm && news == state?.News, cancellationToken);
-            if (status is not null || news != state?.News)
+            var hasNews = news != (state?.News ?? 0);
+            var status = await ReadChangeAsync(isCalm && !hasNews, cancellationToken);
+            if (status is not null || hasNews)
                 (news, changedAt) = (state?.News ?? 0, time.GetTimestamp());
             yield return (status, news);
 
