@@ -31,7 +31,9 @@ public sealed class GuideTests
         var blocks = BlocksOf(await File.ReadAllTextAsync(Path.Combine(Repository.Root, "docs", "guides", guide)));
 
         Assert.NotEmpty(blocks);
-        await ProductShell.RunAsync(string.Concat(blocks));
+        var script = string.Concat(blocks);
+        var console = $"127.0.0.1:{TestPorts.Reserve()}"; // The default port may be in use on this machine.
+        await ProductShell.RunAsync(script.Replace("127.0.0.1:7400", console, StringComparison.Ordinal));
     }
 
     private static string[] BlocksOf(string markdown) =>
