@@ -35,6 +35,8 @@ public readonly record struct StoreQuorum(int Voters, int Left)
 
     /// <summary>One sentence.</summary>
     public override string ToString() => IsElsewhere ? "The cluster store is an external database, so node failures do not affect quorum."
-        : Holds ? $"{Left} of {SpokenTime.Count(Voters, "voter")} {(Left == 1 ? "is" : "are")} left: the cluster keeps quorum and {(Spare == 0 ? "cannot lose another voter" : $"can lose {Spare} more")}."
-        : $"{Left} of {SpokenTime.Count(Voters, "voter")} {(Left == 1 ? "is" : "are")} left: quorum is lost, and every node stops its roles when its lease expires.";
+        : $"{Left} of {SpokenTime.Count(Voters, "voter")} {(Left == 1 || Voters == 1 ? "is" : "are")} left: "
+            + (!Holds ? "quorum is lost, and every node stops its roles when its lease expires."
+                : Spare == 0 ? "the cluster keeps quorum and cannot lose another voter."
+                : $"the cluster keeps quorum and can lose {Spare} more.");
 }

@@ -37,6 +37,8 @@ public static class PolicyText
         "rpoSeconds" => "rpo", "rtoSeconds" => "rto", "alertChannels" => "alert-channels",
         "verification.checkWhen" => "verification.check", "verification.checkRead" => "verification.read", "verification.proofWhen" => "verification.proof", "verification.maxAgeSeconds" => "verification.max-age",
         _ when field.StartsWith("alertChannels[", StringComparison.Ordinal) => $"alert-channels{field["alertChannels".Length..]}",
+        _ when ScheduleWords.All.FirstOrDefault(
+            rule => field == $"schedule.{ScheduleWords.InJson(rule.Name)}") is { } own => $"schedule.{own.Name}",
         _ => PolicyBoot.YamlKeyOf(field) ?? field,
     };
 

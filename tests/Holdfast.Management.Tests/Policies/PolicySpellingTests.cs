@@ -51,6 +51,10 @@ public sealed class PolicySpellingTests
         Assert.Equal(stored, new PolicySchedule { When = words }.When);
 
     [Fact]
+    public void A_mistake_in_the_schedule_is_reported_with_its_YAML_key() =>
+        Assert.StartsWith("schedule.pre-command", PolicyText.AsWritten(new("schedule.preCommand", "is wrong.")));
+
+    [Fact]
     public void So_is_JSON()
     {
         var typed = JsonSerializer.Deserialize(
