@@ -176,6 +176,7 @@ public sealed partial class FirstRunTests(Browser browser) : IDisposable
     {
         Directory.CreateDirectory(In("data/letters"));
         await window.GoAsync("/policies/daily", "daily");
+        await window.PressAsync("Edit");
         await window.PressAsync("Browse…");
         await window.PressAsync("letters/");
         await window.SeesAsync("No subdirectories.");
@@ -196,7 +197,7 @@ public sealed partial class FirstRunTests(Browser browser) : IDisposable
             "{ kind: Policy, name: daily, items: [{ directory: /srv/typed }], vaults: [backups], schedule: every 2h }"
         );
         await window.PressAsync("Apply");
-        await window.HeadingAsync("Policies");
+        await window.HeadingAsync("daily");
         await window.SeesAsync("/srv/typed");
     }
 

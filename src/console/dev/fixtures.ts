@@ -1,6 +1,7 @@
 import type { ClusterStatus, Decision, NodeSettings, RoleSummary } from '../src/api/cluster';
 import type { JobInfo, Operation, RunInfo } from '../src/api/jobs';
 import type { AlertRow, AuditRow, EventRow, MachineDetail, Overview, SnapshotRow, Thing } from '../src/api/management';
+import type { Policy } from '../src/api/management';
 
 // A small office: three members, a witness' worth of roles, some trouble. Used by dev/mock.ts and by tests.
 
@@ -97,6 +98,12 @@ export const alerts: AlertRow[] = [
   { ...unhandled, id: 'al-1', rule: 'role-failed', severity: 'critical', subject: 'reports', sentence: 'Role reports failed and is left alone.', because: '3 failovers within 1 h', hint: 'Mend the cause, then start it.', opened: ago(3600), last: ago(1800), count: 3, state: 'open', flapping: false },
   { ...unhandled, id: 'al-2', rule: 'rpo-broken', severity: 'warning', subject: '/srv/data on c', sentence: 'Its last backup is 31 h old; its policy allows 24 h.', hint: 'Run the job now.', opened: ago(25200), last: ago(600), count: 1, state: 'open', flapping: true },
 ];
+
+export const policy: Policy = {
+  name: 'homes', things: [{ kind: 'tree', name: '/home', node: 'b' }, { kind: 'tree', name: '/srv/data', node: 'c' }],
+  vaults: ['main'], schedule: { when: '0 2 * * *' }, rpoSeconds: 86400,
+  retention: { keep: { daily: '7', weekly: '5' }, delay: '7d' },
+};
 
 export const things: Thing[] = [
   { name: '/home on b', kind: 'tree', node: 'b', policy: 'homes', key: 'home', state: 'met', overdue: false,

@@ -1,4 +1,5 @@
 import { Button, Code, SimpleGrid } from '@mantine/core';
+import { path } from '../api/client';
 import { useCan } from '../api/features';
 import { useGet } from '../api/hooks';
 import { touches, type JobDetail, type RunInfo } from '../api/jobs';
@@ -19,7 +20,7 @@ import { Panel } from '../parts/Panel';
 import { ProblemNote } from '../parts/ProblemNote';
 import { ProgressBar } from '../parts/ProgressBar';
 import { RunNow } from '../parts/RunNow';
-import { setQuery, usePlace } from '../parts/router';
+import { Link, setQuery, usePlace } from '../parts/router';
 import { Calendar } from '../parts/Calendar';
 import { scheduleInWords } from '../parts/schedule';
 import { useCluster } from '../parts/useCluster';
@@ -42,6 +43,7 @@ export function Job({ job: name }: { job: string }) {
         <Panel title="Status">
           <Facts of={[
             ['Name', <span key="i" className="mono">{name}</span>],
+            ['Policy', job.policy && <Link key="p" to={path`/policies/${job.policy}`}>{job.policy}</Link>],
             ['Kind', termFor(job.kind)], ['State', <span key="s"><State of={statusOf(job)} /> {job.reason}</span>], ['Node', <NodeLink key="n" name={job.owner} />], ['Schedule', scheduleInWords(job.schedule, job.zone)],
             [job.status === 'retrying' ? 'Next attempt' : 'Next run', job.status === 'paused' ? null : <When key="x" at={job.next} />], ['Last run', job.last ? <span key="l"><State of={job.last.status} /> {job.last.reason}</span> : null],
           ]} />

@@ -26,7 +26,11 @@ export function PolicyCopyFields({ policy, vaults, problemOf, onChange }: Props)
       <Stack gap="sm">
         <MultiSelect
           label="Copy to"
-          description="Set a copy’s own retention, window or RPO in the YAML."
+          description={
+            vaults.length > 1
+              ? 'Set a copy’s own retention, window or RPO in the YAML.'
+              : 'A copy needs a second vault. Add one under Vaults.'
+          }
           data={vaults.filter((vault) => !policy.vaults?.includes(vault))}
           value={copies.map((copy) => copy.vault)}
           onChange={select}

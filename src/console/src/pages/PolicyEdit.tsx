@@ -1,6 +1,7 @@
 import { Alert, Button, Group, Loader, Stack, Tabs, Text } from '@mantine/core';
 import { useEffect, useState } from 'react';
 import { executed } from '../api/acts';
+import { path } from '../api/client';
 import { useCan } from '../api/features';
 import { useChange, useGet, useList } from '../api/hooks';
 import type { Policy, PolicyPreview } from '../api/management';
@@ -11,19 +12,17 @@ import { State } from '../parts/Badge';
 import { ConfirmDialog } from '../parts/ConfirmDialog';
 import { DataTable } from '../parts/DataTable';
 import { TextDiff } from '../parts/Diff';
-import { hasDraft, useDraft } from '../parts/drafts';
+import { hasDraft, policyDraftKey, useDraft } from '../parts/drafts';
 import { suggestedFleetPolicy } from '../parts/fleet/fleetItems';
 import { count, some, words } from '../parts/format';
 import { PageFrame } from '../parts/PageFrame';
 import { Panel } from '../parts/Panel';
-import { PolicyBadge, PolicyReason, usePolicyStatus } from '../parts/PolicyStatus';
 import { ProblemNote } from '../parts/ProblemNote';
 import { AbandonedHistories } from '../parts/retention/AbandonedHistories';
 import { ExpirySummary } from '../parts/retention/ExpirySummary';
 import { PolicyActions } from '../parts/retention/PolicyActions';
 import { PolicyNotes } from '../parts/retention/PolicyNotes';
 import { isLoss } from '../parts/retention/retentionText';
-import { UnconfirmedChanges } from '../parts/retention/UnconfirmedChanges';
 import { go, usePlace } from '../parts/router';
 import { told } from '../parts/told';
 import { suggestedPolicy } from './policyDefaults';
@@ -33,27 +32,33 @@ import { identityProblem, toRequest } from './policyIdentity';
 import { PolicyYaml } from './PolicyYaml';
 import { termFor } from '../parts/terms';
 
+const titleOf = (name?: string | null) => (name ? `Edit ${name}` : 'New policy');
+const trailOf = (name?: string | null) => [
+  { to: '/policies', text: 'Policies' },
+  ...(name ? [{ to: path`/policies/${name}`, text: name }] : []),
+];
+
 /** Makes or changes a policy, with what it would do shown before it is applied. */
 export function PolicyEdit({ policy: name }: { policy?: string }) {
   const there = useGet(name ? '/policies/{name}' : null, { name: name ?? '' });
-  const trail = [{ to: '/policies', text: 'Policies' }];
   const isFirst = usePlace().query.get('first') === 'true';
   const machines = usePlace().query.get('fleet');
   const inventory = useGet('/inventory');
   const vaults = useList('/vaults');
   const policies = useList(name ? null : '/policies');
-  if (name ? !there.data : inventory.isPending || policies.pending || vaults.pending) return <PageFrame title={name ?? 'New policy'} trail={trail}><ProblemNote error={there.error} /></PageFrame>;
+  if (name ? !there.data : inventory.isPending || policies.pending || vaults.pending)
+    return <PageFrame title={titleOf(name)} trail={trailOf(name)}><ProblemNote error={there.error} /></PageFrame>;
   const start = name && there.data ? there.data : machines ? suggestedFleetPolicy(machines) : suggestedPolicy(isFirst || policies.items.length === 0 ? 'daily' : '', inventory.data?.account, vaults.items);
-  return <Editor key={name} name={name ?? null} start={start} back={isFirst ? '/' : machines ? '/fleet' : '/policies'} />;
+  const back = name ? path`/policies/${name}` : isFirst ? '/' : machines ? '/fleet' : '/policies';
+  return <Editor key={name} name={name ?? null} start={start} back={back} />;
 }
 
 function Editor({ name, start, back }: { name: string | null; start: Policy; back: string }) {
   const can = useCan();
-  const key = `policy.${name ?? (start.fleet ? ' new fleet' : ' new')}`;
+  const key = policyDraftKey(name ?? (start.fleet ? ' new fleet' : ' new'));
   const [drafted] = useState(() => hasDraft(key));
   const [policy, setPolicy, clear] = useDraft(key, start);
   const preview = usePreview(policy);
-  const status = usePolicyStatus()(name);
   const labelOf = (field: string) => policyFieldLabel(field, policy);
   const apply = useChange('PUT /policies/{name}', touches);
   const may = can('PUT /policies/{name}');
@@ -73,10 +78,9 @@ function Editor({ name, start, back }: { name: string | null; start: Policy; bac
   };
   const submit = (backUp: boolean) => (losses.length > 0 ? setAsking({ backUp }) : save(backUp).catch(() => undefined));
   return (
-    <PageFrame title={name ?? 'New policy'} trail={[{ to: '/policies', text: 'Policies' }]} badge={status && <PolicyBadge of={status} />} lead={drafted ? 'This draft has not been applied.' : undefined}
+    <PageFrame title={titleOf(name)} trail={trailOf(name)}
+      lead={drafted ? 'This draft has not been applied.' : undefined}
       actions={name && <PolicyActions name={name} draftName={policy.name} hasDraft={hasDraft(key)} onLeave={leave} />}>
-      <PolicyReason of={status} size="sm" />
-      {name && status?.unconfirmed && <UnconfirmedChanges name={name} jobs={status.unconfirmed} />}
       <div className="panel">
         <Tabs defaultValue="form" keepMounted={false}>
           <Tabs.List><Tabs.Tab value="form">Form</Tabs.Tab>{can('POST /policy-yaml/format') && <Tabs.Tab value="text">YAML</Tabs.Tab>}</Tabs.List>

@@ -25,7 +25,9 @@ import { useCluster } from '../parts/useCluster';
 import { optionsInWords, withDefaultName, withDefaults } from './policyDefaults';
 import { changed, problemOfField, withBoot, withoutThing, withThing } from './policyDraft';
 import { PolicyCopyFields } from './PolicyCopyFields';
+import { PolicyHookFields } from './PolicyHookFields';
 import { DatabaseServerFields, PolicyItemName } from './PolicyItemName';
+import { hasFiles, takesNode, takesRole, withKind } from './policyKinds';
 import { PolicyRetentionFields } from './PolicyRetentionFields';
 
 interface Props {
@@ -178,9 +180,10 @@ export function PolicyForm({ policy, onChange, problems, fixedName, isFirst, rea
         </SimpleGrid>
       </Fieldset>
       <PolicyRetentionFields policy={policy} problemOf={wrong} onChange={set} />
-      {vaults.length > 1 && !policy.fleet?.length && (
+      {!policy.fleet?.length && (
         <PolicyCopyFields policy={policy} vaults={vaults} problemOf={wrong} onChange={(next) => set('copies', next)} />
       )}
+      <PolicyHookFields policy={policy} problemOf={wrong} onChange={set} />
       <Fieldset legend="Objectives and verification">
         <SimpleGrid cols={{ base: 1, sm: 2 }}>
           {hours('RPO (hours)', 'rpoSeconds', 'Raises an alert when the newest snapshot is older than this.')}
@@ -358,8 +361,7 @@ function ThingFields({ at, expanded, isMinimal, thing, user, problem, onChange, 
   const cluster = useCluster().data;
   const nodes = cluster?.nodes.map((node) => node.name) ?? [];
   const roles = cluster?.roles.map((role) => role.name) ?? [];
-  const onRole = thing.kind === 'tree' || thing.kind === 'image' || thing.kind === 'database';
-  const hasFiles = thing.kind !== 'database' && thing.kind !== 'image' && thing.kind !== 'cluster';
+  const members = cluster?.nodes.filter((node) => node.kind !== 'witness').map((node) => node.name) ?? [];
   const where = thing.with ? `role ${thing.with}` : (thing.node ?? null);
   const choose = (value: string | null) => {
     const rest = { ...thing, node: undefined, with: undefined };
@@ -378,13 +380,8 @@ function ThingFields({ at, expanded, isMinimal, thing, user, problem, onChange, 
               label="Kind"
               data={kinds}
               value={thing.kind}
-              onChange={(value) =>
-                onChange({
-                  ...thing,
-                  kind: (value ?? 'tree') as PolicyThing['kind'],
-                  server: undefined,
-                  node: value === 'tree' || value === 'image' || value === 'volume' ? thing.node : undefined,
-                })
+              onChange={(kind) =>
+                kind && kind !== thing.kind && onChange(withKind(thing, kind as PolicyThing['kind'], members))
               }
             />
           </Grid.Col>
@@ -392,22 +389,24 @@ function ThingFields({ at, expanded, isMinimal, thing, user, problem, onChange, 
         <Grid.Col span={{ base: 12, sm: 5 }}>
           <PolicyItemName thing={thing} user={user} label={label} error={problem} onChange={onChange} />
         </Grid.Col>
-        <Grid.Col span={{ base: 12, sm: 3 }}>
-          <Select
-            label="Node or role"
-            data={[
-              ...nodes,
-              ...(onRole ? roles.map((role) => `role ${role}`) : []),
-              ...(where && !nodes.includes(where) && !roles.some((role) => `role ${role}` === where) ? [where] : []),
-            ]}
-            value={where}
-            onChange={choose}
-            clearable
-            allowDeselect
-            placeholder="any"
-            clearButtonProps={{ 'aria-label': 'Any node' }}
-          />
-        </Grid.Col>
+        {(takesNode(thing.kind) || where !== null) && (
+          <Grid.Col span={{ base: 12, sm: 3 }}>
+            <Select
+              label="Node or role"
+              data={[
+                ...nodes,
+                ...(takesRole(thing.kind) ? roles.map((role) => `role ${role}`) : []),
+                ...(where && !nodes.includes(where) && !roles.some((role) => `role ${role}` === where) ? [where] : []),
+              ]}
+              value={where}
+              onChange={choose}
+              clearable
+              allowDeselect
+              placeholder="any"
+              clearButtonProps={{ 'aria-label': 'Any node' }}
+            />
+          </Grid.Col>
+        )}
         <Grid.Col span={{ base: 12, sm: 'content' }}>
           <Button variant="default" onClick={onRemove} aria-label={`Remove item ${at + 1}`}>
             Remove
@@ -415,7 +414,7 @@ function ThingFields({ at, expanded, isMinimal, thing, user, problem, onChange, 
         </Grid.Col>
       </Grid>
       {thing.kind === 'database' && <DatabaseServerFields thing={thing} user={user} onChange={onChange} />}
-      {expanded && hasFiles && (
+      {expanded && hasFiles(thing.kind) && (
         <TagsInput
           label="Exclude"
           placeholder={thing.exclude?.length ? undefined : '*.tmp'}
@@ -423,7 +422,7 @@ function ThingFields({ at, expanded, isMinimal, thing, user, problem, onChange, 
           onChange={(value) => onChange({ ...thing, exclude: value })}
         />
       )}
-      {((expanded && hasFiles) || thing.allowEmpty) && (
+      {((expanded && hasFiles(thing.kind)) || thing.allowEmpty) && (
         <Switch
           label="Allow empty"
           description="Otherwise a backup fails when this item suddenly has no data."

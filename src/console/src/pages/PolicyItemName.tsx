@@ -89,13 +89,14 @@ export function DatabaseServerFields({ thing, user, onChange }: Props) {
   ];
   const choose = (value: string | null) => {
     const found = running.find(({ data }) => data === value);
-    if (value === 'role') onChange({ ...thing, server: undefined });
-    else if (!found) onChange({ ...thing, server: { engine: defaultEngine, data: '' } });
+    const node = thing.with ? undefined : machine;
+    if (value === 'role') onChange({ ...thing, node: undefined, server: undefined });
+    else if (!found) onChange({ ...thing, node, server: { engine: defaultEngine, data: '' } });
     else
       onChange({
         ...thing,
         name: thing.name || found.engine,
-        node: thing.with ? undefined : machine,
+        node,
         server: { engine: found.engine, data: found.data },
       });
   };

@@ -21,8 +21,8 @@ export function PolicyRetentionFields({ policy, problemOf, onChange }: Props) {
     <Fieldset legend="Retention">
       {hasDatabase(policy) && (
         <Text size="sm" mb="sm">
-          A database whose log is archived can be restored to any second of the “Keep within” period. The counted rules
-          need that period, and keep older base backups without their later log, so each restores only to its own end.
+          A database whose log is archived can be restored to any second of the recovery window. The counted rules need
+          that window, and keep older base backups without their later log, so each restores only to its own end.
         </Text>
       )}
       <SimpleGrid cols={{ base: 2, xs: 3, md: 6 }}>
@@ -37,8 +37,8 @@ export function PolicyRetentionFields({ policy, problemOf, onChange }: Props) {
       </SimpleGrid>
       <SimpleGrid mt="md" cols={{ base: 1, sm: 2 }}>
         <TextInput
-          label="Keep within"
-          description="Keeps every backup of this period, such as 14d."
+          label="Recovery window"
+          description="Keeps every backup within this period, such as 14d."
           {...bind('retention.keep.within', keep?.within)}
         />
         <TextInput

@@ -1,7 +1,7 @@
 import { Text } from '@mantine/core';
-import { useGet, useList } from '../api/hooks';
+import { useList } from '../api/hooks';
 import type { Thing } from '../api/management';
-import { BackupDays, BackupDaysLegend } from '../parts/BackupDays';
+import { BackupDaysLegend, useBackupDays } from '../parts/BackupDays';
 import { State } from '../parts/Badge';
 import { restoreLink } from '../parts/restore/links';
 import { NodeLink } from '../parts/ConsoleLink';
@@ -10,10 +10,8 @@ import { duration } from '../parts/format';
 import { stateOf, urgencyOf } from '../parts/itemState';
 import { PageFrame } from '../parts/PageFrame';
 import { VaultUnreachable } from '../parts/PolicyStatus';
-import { ProblemNote } from '../parts/ProblemNote';
 import { Link } from '../parts/router';
 import { sorted } from '../parts/rows';
-import { browserZone } from '../parts/timeZone';
 import { When } from '../parts/When';
 import { termFor } from '../parts/terms';
 
@@ -25,14 +23,9 @@ const choices = [
 /** Is the recovery point met, now, for each protected thing. */
 export function Things() {
   const things = useList('/things', {}, 15_000);
-  const { data: calendar, error } = useGet('/backup-calendar', { zone: browserZone() }, 15_000);
-  const daysOf = (row: Thing) => {
-    const item = calendar?.items.find(({ policy, key }) => policy === row.policy && key === row.key);
-    return calendar && item && <BackupDays starts={calendar.days} days={item.days} />;
-  };
+  const daysOf = useBackupDays();
   return (
     <PageFrame title="Protected items" lead="The age of each item’s newest backup compared with its RPO, and the recovery time estimated from measured restores and failovers.">
-      <ProblemNote error={error} />
       {things.items.length > 0 && <BackupDaysLegend />}
       <div className="panel">
         <DataTable<Thing> label="Protected items" rows={sorted(things.items, urgencyOf, false)}

@@ -18,6 +18,7 @@ it.each([
   ['things[1]', 'Item 2'],
   ['retention.keep.daily', 'Keep daily'],
   ['verification.checkWhen', 'Vault check schedule'],
+  ['retention.keep.within', 'Recovery window'],
   ['retention.delay', 'Undo period'],
   ['retention.when', undefined],
 ])('%s is called %s in the form', (field, label) => {

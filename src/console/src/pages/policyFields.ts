@@ -18,6 +18,9 @@ const ofPolicy = labelsFrom({
   'schedule.missed': 'Missed runs',
   'schedule.bandwidth': 'Bandwidth limit',
   'schedule.required': 'Allowed nodes',
+  'schedule.preCommand': 'Pre-command',
+  'schedule.postCommand': 'Post-command',
+  'schedule.commandTimeout': 'Command timeout',
   'retention.keep': 'Retention',
   'retention.delay': 'Undo period',
   'verification.checkWhen': 'Vault check schedule',
@@ -49,7 +52,7 @@ const ofItem = labelsFrom({
 /** What the policy form calls a field of the API. It is undefined for a field that only the YAML tab has. */
 export function policyFieldLabel(field: string, policy: Pick<Policy, 'things'>): string | undefined {
   const [, rule] = /^retention\.keep\.(.+)$/.exec(field) ?? [];
-  if (rule) return `Keep ${rule}`;
+  if (rule) return rule === 'within' ? 'Recovery window' : `Keep ${rule}`;
   const [, position, key] = /^fleet\[(\d+)\](?:\.(\w+))?/.exec(field) ?? [];
   if (position) return `${key ? `${words(key)} of fleet` : 'Fleet'} item ${Number(position) + 1}`;
   const [, index, inner] = /^things\[(\d+)\](?:\.(.+))?$/.exec(field) ?? [];

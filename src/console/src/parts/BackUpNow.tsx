@@ -24,7 +24,7 @@ export async function startBackups(name: string): Promise<void> {
   } catch (error) {
     tell(sentenceOf(error), 'bad');
   }
-  for (const path of ['/jobs', '/operations']) void invalidate(queries, path);
+  for (const path of ['/jobs', '/operations', '/policy-status']) void invalidate(queries, path);
 }
 
 export function BackUpNow({ policy, ...button }: { policy: Policy } & ButtonProps) {

@@ -1,7 +1,10 @@
 import { Group, Text } from '@mantine/core';
-import type { BackupDay } from '../api/management';
+import { useGet } from '../api/hooks';
+import type { BackupDay, Thing } from '../api/management';
 import './backupDays.css';
 import { count, moment } from './format';
+import { ProblemNote } from './ProblemNote';
+import { browserZone } from './timeZone';
 
 const meanings = { ok: 'backed up', warn: 'partly failed or incomplete', bad: 'failed or missed', calm: 'no run' };
 
@@ -11,7 +14,7 @@ function toneOf({ completed, incomplete, failed }: BackupDay): keyof typeof mean
 }
 
 /** One cell for each day. The results differ in shape as well as in color. */
-export function BackupDays({ starts, days }: { starts: string[]; days: BackupDay[] }) {
+function BackupDays({ starts, days }: { starts: string[]; days: BackupDay[] }) {
   const summary = Object.entries(meanings).map(
     ([tone, meaning]) => `${meaning}: ${count(days.filter((day) => toneOf(day) === tone).length, 'day')}`,
   );
@@ -31,7 +34,20 @@ export function BackupDays({ starts, days }: { starts: string[]; days: BackupDay
   );
 }
 
+const useCalendar = () => useGet('/backup-calendar', { zone: browserZone() }, 15_000);
+
+/** Draws the last 30 days of a policy's item. */
+export function useBackupDays() {
+  const calendar = useCalendar().data;
+  return (row: Thing) => {
+    const item = calendar?.items.find(({ policy, key }) => policy === row.policy && key === row.key);
+    return calendar && item && <BackupDays starts={calendar.days} days={item.days} />;
+  };
+}
+
 export function BackupDaysLegend() {
+  const { error } = useCalendar();
+  if (error) return <ProblemNote error={error} />;
   return (
     <Group gap="sm">
       <Text size="xs" c="dimmed">

@@ -6,8 +6,8 @@ import { DataTable } from './DataTable';
 import { duration, moment } from './format';
 
 /** Runs of jobs, newest first. */
-export function OperationTable({ query }: { query: Query<'/operations'> }) {
-  const runs = usePaged('/operations', row => row.id, query);
+export function OperationTable({ query, pageSize }: { query: Query<'/operations'>; pageSize?: number }) {
+  const runs = usePaged('/operations', row => row.id, query, pageSize);
   return (
     <DataTable<Operation> label="Runs" rows={runs.items} error={runs.error} pending={runs.pending} more={runs.more} loadingMore={runs.loadingMore} rowKey={row => row.id} empty="No runs." columns={[
       { title: 'Scheduled', cell: row => <OperationLink id={row.id}>{moment(row.due)}</OperationLink>, look: 'tight' },

@@ -12,7 +12,7 @@ export function useDraft<T>(key: string, initial: T): [T, (value: T | ((before: 
       return after;
     });
   }, [key]);
-  const clear = useCallback(() => sessionStorage.removeItem(prefix + key), [key]);
+  const clear = useCallback(() => clearDraft(key), [key]);
   return [value, set, clear];
 }
 
@@ -26,6 +26,10 @@ export function saveDraft(key: string, value: unknown) {
 
 /** The key of the draft that `/new-role?draft=ID` opens. The space keeps it apart from those of existing roles. */
 export const newRoleDraft = (id: string | null) => `role. new${id ?? ''}`;
+
+export const policyDraftKey = (name: string) => `policy.${name}`;
+
+export const clearDraft = (key: string) => sessionStorage.removeItem(prefix + key);
 
 export const hasDraft = (key: string) => sessionStorage.getItem(prefix + key) !== null;
 
