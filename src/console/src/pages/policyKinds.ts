@@ -19,10 +19,10 @@ export function withKind(item: PolicyThing, kind: Kind, members: string[]): Poli
   // A replicated database is found by its name, on whichever node is its primary.
   const nodes: Partial<Record<Kind, PolicyThing['node']>> = { tree: item.node, volume: item.node, image: node };
   return {
+    ...(hasFiles(kind) && { ...item, server: undefined, sqlServer: undefined, fileSystems: undefined }),
     kind,
     name: names[kind] ?? (isPath(kind) && isPath(item.kind) ? item.name : ''),
     node: role ? undefined : nodes[kind],
     with: role,
-    ...(hasFiles(kind) && { exclude: item.exclude, allowEmpty: item.allowEmpty }),
   };
 }
