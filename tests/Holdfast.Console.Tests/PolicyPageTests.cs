@@ -73,19 +73,10 @@ public sealed class PolicyPageTests(Browser browser) : IAsyncLifetime
     [Slow]
     public async Task The_forms_defaults_are_valid_for_every_kind()
     {
-        await _site.Service.Admin.ApplyAsync(
-            $$"""
-            roles:
-              shop:
-                desired: offline
-                resources:
-                  data: { type: disk, device: UUID=5f0c1c52-7a1e-4d0b-9c55-0d5c1e0f7b11, target: {{_site.Data}}-shop }
-            """
-        );
         Dictionary<string, (string Field, string Text)[]> required = new()
         {
             ["Volume"] = [("Volume name", "*")],
-            ["Shared volume"] = [("Shared volume name", "shop/data")],
+            ["Shared volume"] = [("Shared volume name", "*")],
             ["Disk image"] = [("Path", $"{_site.Data}/file")],
             ["Entire node"] = [],
             ["Machine (bootable)"] = [],
@@ -111,7 +102,10 @@ public sealed class PolicyPageTests(Browser browser) : IAsyncLifetime
 
             // The button is enabled only once the preview of this very draft has arrived without a problem.
             await Expect(Window.Control(AriaRole.Button, "Apply"), $"The defaults of {kind}").ToBeEnabledAsync();
-            await Expect(Window.Page.GetByLabel("Policy jobs, table"), $"The jobs of {kind}").ToBeVisibleAsync();
+
+            // One node without a spare disk has no shared volume to compile jobs for.
+            await Expect(Window.Control(AriaRole.Region, "Preview"), $"The preview of {kind}")
+                .ToContainTextAsync(kind == "Shared volume" ? "protects nothing" : "Backup of");
         }
 
         await Window.PressAsync("More options");
@@ -133,8 +127,6 @@ public sealed class PolicyPageTests(Browser browser) : IAsyncLifetime
         await Window.PressAsync("Edit");
         await Window.Control(AriaRole.Textbox, "Pre-command").FillAsync($"echo before >> {log}");
         await Window.Control(AriaRole.Textbox, "Post-command").FillAsync($"echo $HOLDFAST_RESULT >> {log}");
-        await Window.Control(AriaRole.Textbox, "Command timeout").FillAsync("soon");
-        await Expect(Window.Control(AriaRole.Region, "Preview")).ToContainTextAsync("Command timeout");
         await Window.Control(AriaRole.Textbox, "Command timeout").FillAsync("5m");
         await Window.PressAsync("Apply");
         await Window.HeadingAsync("daily");

@@ -103,7 +103,7 @@ public sealed class RetentionTests(Browser browser) : IAsyncLifetime
 
     [ConsoleFact]
     [Slow]
-    public async Task Another_site.Vault_at_a_new_location_is_used_only_once_it_is_accepted()
+    public async Task Another_vault_at_a_new_location_is_used_only_once_it_is_accepted()
     {
         await using var other = await KnownVault.CreateAsync(_site.Service, "other");
         await Window.GoAsync("/vaults/office", "office");
