@@ -11,6 +11,16 @@ public static class CoverageApi
     public static Contract<CoverageReport> Get =>
         new(Group, "/coverage", "Lists everything that holds data, with its restore points and gaps.");
 
+    public static Contract<ItemDetail> GetItem =>
+        new(Group, "/coverage/item", "Shows one item's verdict and its restore points in each vault.")
+        {
+            Query =
+            [
+                ("id", "The item's ID in the coverage report, or its key in a policy. Required."),
+                ("before", "Only restore points before this time."),
+            ],
+        };
+
     public static Contract<AcceptGapRequest, Done> Accept =>
         new(Group, "POST /coverage/accept", Configures, [], "Accepts the current gaps of an item.");
 

@@ -29,6 +29,13 @@ public sealed record CoverageItem(string Kind, string Name)
 
     public required IReadOnlyList<string> Policies { get; init; }
 
+    /// <summary>Gets the keys of the items of those policies whose backups hold it.</summary>
+    public IReadOnlyList<string> PolicyItems
+    {
+        get;
+        init => field = value ?? [];
+    } = [];
+
     /// <summary>Gets the jobs that back it up, including those of its policies.</summary>
     public required IReadOnlyList<string> Jobs { get; init; }
 

@@ -4,6 +4,7 @@ namespace Holdfast.Contracts.Coverage;
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
 [JsonSerializable(typeof(CoverageReport))]
+[JsonSerializable(typeof(ItemDetail))]
 [JsonSerializable(typeof(AcceptGapRequest))]
 [JsonSerializable(typeof(WithdrawAcceptanceRequest))]
 [JsonSerializable(typeof(ProtectItemRequest))]

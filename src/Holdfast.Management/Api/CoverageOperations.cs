@@ -30,6 +30,14 @@ internal sealed class CoverageOperations(
     public IEnumerable<Operation> All() =>
         [
             CoverageApi.Get.HandledBy((http, _) => watch.ReportAsync(http.RequestAborted)),
+            CoverageApi.GetItem.HandledBy(
+                (http, _) =>
+                    DescribeAsync(
+                        ListQueries.Text(http, "id") ?? throw ListQueries.Invalid("id", "is missing"),
+                        ListQueries.Time(http, "before"),
+                        http.RequestAborted
+                    )
+            ),
             CoverageApi.Accept.HandledBy((http, by, request) => AcceptAsync(request, by, http.RequestAborted)),
             CoverageApi.Withdraw.HandledBy((http, by, request) => WithdrawAsync(request, by, http.RequestAborted)),
             CoverageApi.Protect.HandledBy((http, by, request) => ProtectAsync(request, by, http.RequestAborted)),
@@ -54,13 +62,19 @@ internal sealed class CoverageOperations(
     private static T Require<T>(IReadOnlyList<T> items, Func<T, string> idOf, string wanted) =>
         FindId([.. items.Select(idOf)], wanted) is { } id
             ? items.First(item => idOf(item) == id)
-            : throw new HoldfastException(
-                ErrorKind.NotFound,
-                "coverage.item-not-found",
-                $"There is no item {wanted}.",
-                "List the items with 'holdfast coverage'.",
-                details: new(SuggestedAction.Show("coverage"))
-            );
+            : throw NotFound(wanted);
+
+    private static HoldfastException NotFound(string wanted) =>
+        new(
+            ErrorKind.NotFound,
+            "coverage.item-not-found",
+            $"There is no item {wanted}.",
+            "List the items with 'holdfast coverage'.",
+            details: new(SuggestedAction.Show("coverage"))
+        );
+
+    private async Task<ItemDetail> DescribeAsync(string id, DateTimeOffset? before, CancellationToken token) =>
+        await watch.DescribeAsync(id, before, token) ?? throw NotFound(id);
 
     private async Task<Done> AcceptAsync(AcceptGapRequest request, Person by, CancellationToken cancellationToken)
     {

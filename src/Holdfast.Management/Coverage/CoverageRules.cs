@@ -12,7 +12,7 @@ using Holdfast.Model.Points;
 namespace Holdfast.Management.Coverage;
 
 /// <summary>Finds each item's usable restore points and its gaps (ADR 101 and 147). Pure.</summary>
-internal sealed class CoverageRules
+internal sealed partial class CoverageRules
 {
     private const string Abandoned = "is later than the point to which a recovery went back";
 
@@ -26,6 +26,7 @@ internal sealed class CoverageRules
     private readonly ILookup<string, VaultJobFacts> _checkJobs;
     private readonly ILookup<string, (string Finder, string Finding)> _damage;
     private readonly ILookup<(string? Policy, string? Item), VaultJobFacts> _policyJobs;
+    private readonly ILookup<(string? Policy, string? Item), string> _itemKeys;
     private readonly VaultRpos _rpos;
     private readonly LossGaps _losses;
     private readonly HashSet<string> _acceptedLosses = [];
@@ -45,6 +46,10 @@ internal sealed class CoverageRules
         var backups = input.Jobs.Where(job => job.IsBackup).ToList();
         _backups = new([.. backups.Select(job => (job, job.Declared(input.Topology)))], backup => backup.Declared);
         _policyJobs = backups.ToLookup(job => (job.Policy, job.Thing));
+        _itemKeys = input.PolicyItems.ToLookup(
+            one => ((string?)one.Policy.Name, (string?)one.Item.JobKey),
+            one => one.Item.Key
+        );
         _walJobs = input.Jobs.Where(job => job.LogOf is not null).ToLookup(job => (job.Vault, job.LogOf));
         _testJobs = input
             .Jobs.Where(job => job.Options is ProofJob)
@@ -221,6 +226,7 @@ internal sealed class CoverageRules
             Node = item.Node,
             Role = item.Role,
             Policies = policies,
+            PolicyItems = [.. jobs.SelectMany(job => _itemKeys[(job.Policy, job.Thing)]).Distinct()],
             Jobs = [.. jobs.Select(job => job.Name)],
             RpoSeconds = declared.Min(policy => policy.Rpo)?.TotalSeconds,
             LastVerification = tests.Select(one => one.Test.Result).MaxBy(proof => proof.At),
@@ -234,10 +240,7 @@ internal sealed class CoverageRules
         var working = jobs.FindAll(job => !_damage.Contains(job.Vault) && !CopiesLive(job, item, sources));
         working.AddRange(CopyJobsOf(result));
         working.AddRange(result.Copies.Any(copy => !copy.Stale) ? _rpos.PolicyCopiesOf(jobs) : []);
-        List<string> hosts =
-        [
-            .. jobs.Select(job => job.Options.SnapshotHost()!).Union(sources.Select(one => one.Series.Content.Host)),
-        ];
+        var hosts = HostsOf(jobs, sources);
         if (_losses.WasAccepted(hosts))
             _acceptedLosses.Add(item.Id);
         var gaps = GapsOf(result, item, sources)
@@ -268,6 +271,9 @@ internal sealed class CoverageRules
             ],
         };
     }
+
+    private static List<string> HostsOf(List<VaultJobFacts> jobs, List<Source> sources) =>
+        [.. jobs.Select(job => job.Options.SnapshotHost()!).Union(sources.Select(one => one.Series.Content.Host))];
 
     /// <summary>The jobs that would copy a recent restore point of the item to another vault.</summary>
     private IEnumerable<VaultJobFacts> CopyJobsOf(CoverageItem item) =>
@@ -307,23 +313,41 @@ internal sealed class CoverageRules
         );
 
     /// <summary>An acceptance reaches a copy by itself, so only the vaults of the item's backup jobs count.</summary>
-    private static IEnumerable<(string Kind, string Reason, ClosingCommands.Remedy Remedy)> SuspectChanges(
+    private static IEnumerable<(Source Source, SeriesSnapshot Newest, Suspicion Suspicion)> OpenSuspicions(
         List<Source> sources,
         List<VaultJobFacts> jobs
     ) =>
         from job in sources.Exists(source => source.Series.Content.Facts.Suspicion is not null) ? jobs : []
-        let own = sources.Where(source =>
-            source.Series.Content.Host == job.Options.SnapshotHost()
-            && VaultState.Normalize(source.Vault.Location) == job.Vault
-        )
-        let newest = own.SelectMany(source => source.Series.Snapshots, (source, snapshot) => (source, snapshot))
+        let newest = sources
+            .Where(source =>
+                source.Series.Content.Host == job.Options.SnapshotHost()
+                && VaultState.Normalize(source.Vault.Location) == job.Vault
+            )
+            .SelectMany(source => source.Series.Snapshots, (source, snapshot) => (source, snapshot))
             .Where(one => !one.snapshot.IsInTrash)
             .OrderByDescending(one => (one.snapshot.Time, one.source.Series.Content.Facts.Suspicion is null))
             .FirstOrDefault()
         let suspicion = newest.source?.Series.Content.Facts.Suspicion
         where suspicion is not null
-        let good = own.SelectMany(source => source.Series.Snapshots)
-            .Where(one => !one.IsInTrash && (one.Time - suspicion.Since).Duration() < TimeSpan.FromMilliseconds(1))
+        select (newest.source, newest.snapshot, suspicion);
+
+    private static bool IsAt(SeriesSnapshot snapshot, DateTimeOffset time) =>
+        (snapshot.Time - time).Duration() < TimeSpan.FromMilliseconds(1);
+
+    private static IEnumerable<(string Kind, string Reason, ClosingCommands.Remedy Remedy)> SuspectChanges(
+        List<Source> sources,
+        List<VaultJobFacts> jobs
+    ) =>
+        from open in OpenSuspicions(sources, jobs)
+        let vault = open.Source.Vault
+        let suspicion = open.Suspicion
+        let good = sources
+            .Where(source =>
+                source.Series.Content.Host == open.Source.Series.Content.Host
+                && VaultState.Normalize(source.Vault.Location) == VaultState.Normalize(vault.Location)
+            )
+            .SelectMany(source => source.Series.Snapshots)
+            .Where(one => !one.IsInTrash && IsAt(one, suspicion.Since))
             .Select(one => one.Id[..8])
             .FirstOrDefault()
         let fate = good is null
@@ -333,10 +357,9 @@ internal sealed class CoverageRules
         select (
             CoverageGap.SuspectChange,
             ControlCharacters.EscapeLine(
-                $"In vault {newest.source.Vault.Name}, {suspicion}. {fate} "
-                    + "Check the files first, and restore them if necessary."
+                $"In vault {vault.Name}, {suspicion}. {fate} " + "Check the files first, and restore them if necessary."
             ),
-            ClosingCommands.AcceptChange(newest.source.Vault, newest.snapshot.Id)
+            ClosingCommands.AcceptChange(vault, open.Newest.Id)
         );
 
     private IEnumerable<(string Kind, string Reason)> GapsOf(CoverageItem result, DataItem item, List<Source> sources)

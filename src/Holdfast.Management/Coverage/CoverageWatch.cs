@@ -95,6 +95,19 @@ internal sealed partial class CoverageWatch(
     public async Task<CoverageReport> ReportAsync(CancellationToken cancellationToken) =>
         (await EvaluateAsync(inBackground: false, cancellationToken)).Result.Report;
 
+    /// <summary>Evaluates coverage for a user, and describes one item with its restore points.</summary>
+    /// <returns>Null if there is no such item.</returns>
+    public async Task<ItemDetail?> DescribeAsync(string id, DateTimeOffset? before, CancellationToken cancellationToken)
+    {
+        var (input, result, _, _) = await EvaluateAsync(inBackground: false, cancellationToken);
+        if (CoverageRules.Find(input, result.Report, id) is not { } item)
+            return null;
+        Dictionary<string, ILookup<string, DateTimeOffset>> logs = [];
+        foreach (var name in item.Data?.BackupNames ?? [])
+            logs[name] = await repository.Snapshots.ListLogTimesAsync(name, cancellationToken);
+        return CoverageRules.Describe(input, id, item, logs, before);
+    }
+
     // The fleet's machines and a vault that is due change the verdicts without a change in the view.
     private TimeSpan PauseAfter(Evaluation evaluation)
     {

@@ -91,6 +91,16 @@ internal sealed class CoverageWorld
 
     public IReadOnlyList<VaultJobFacts> Jobs => [.. VaultJobFacts.Of(Topology).Select(Runs)];
 
+    public CoverageInput Input =>
+        new(Topology, Jobs, Vaults, _series, Now)
+        {
+            Policies = Policies,
+            PolicyItems = PolicyItems,
+            Acceptances = Acceptances,
+            Predecessors = Predecessors,
+            IsPrivileged = IsPrivileged,
+        };
+
     public CoverageItem this[string id] => Assert.Single(Evaluate().Items, item => item.Id == id);
 
     public static JobInfo Info(string job, JobStatus status = JobStatus.Scheduled, string node = "a") =>
@@ -109,17 +119,7 @@ internal sealed class CoverageWorld
 
     public CoverageReport Evaluate() => Judge().Report;
 
-    public CoverageResult Judge() =>
-        CoverageRules.Evaluate(
-            new(Topology, Jobs, Vaults, _series, Now)
-            {
-                Policies = Policies,
-                PolicyItems = PolicyItems,
-                Acceptances = Acceptances,
-                Predecessors = Predecessors,
-                IsPrivileged = IsPrivileged,
-            }
-        );
+    public CoverageResult Judge() => CoverageRules.Evaluate(Input);
 
     public string[] GapsOf(string id) => [.. this[id].Gaps.Select(gap => gap.Kind)];
 

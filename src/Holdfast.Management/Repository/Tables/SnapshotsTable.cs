@@ -41,6 +41,10 @@ public sealed partial class SnapshotsTable
     public Task<IReadOnlyList<SnapshotSeries>> ListSeriesAsync(CancellationToken cancellationToken) =>
         _database.ReadAsync(connection => SnapshotSeriesQuery.RunAsync(connection, cancellationToken), cancellationToken);
 
+    /// <inheritdoc cref="LogTimesQuery.RunAsync"/>
+    public Task<ILookup<string, DateTimeOffset>> ListLogTimesAsync(string database, CancellationToken token) =>
+        _database.ReadAsync(connection => LogTimesQuery.RunAsync(connection, database, token), token);
+
     /// <summary>Lists what can be restored. A filter that is null matches everything.</summary>
     /// <exception cref="HoldfastException"><c>repository.down</c>.</exception>
     public async Task<RestoreSourceList> ListSourcesAsync(string? vault, string? item, string? text, CancellationToken cancellationToken)
