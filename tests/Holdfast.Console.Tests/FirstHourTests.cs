@@ -49,7 +49,7 @@ public sealed class FirstHourTests(Browser browser) : IAsyncLifetime
         var schedule = policy.GetProperty("schedule");
         Assert.Equal("30 3 * * *", schedule.GetProperty("when").GetString());
         Assert.Equal(Zone, schedule.GetProperty("zone").GetString());
-        await window.GoAsync("/things", "Protected items");
+        await window.GoAsync("/items", "Items");
         await Expect(window.Page.GetByRole(AriaRole.Img, new() { Name = "backed up: 1 day," })).ToBeVisibleAsync();
         await window.CheckLayoutAsync("first-days");
         Assert.Empty(window.Faults);

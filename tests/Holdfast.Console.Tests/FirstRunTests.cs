@@ -156,7 +156,7 @@ public sealed partial class FirstRunTests(Browser browser) : IDisposable
             ("vaults", "Unreachable"),
             ("policies", "Vault unreachable"),
             ("policies/daily", "Vault unreachable"),
-            ("things", "Vault unreachable"),
+            ("items", "Vault unreachable"),
             ("", "Vault backups is unreachable."),
         ];
         foreach (var (path, text) in pages)

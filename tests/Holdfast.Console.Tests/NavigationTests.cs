@@ -59,7 +59,7 @@ public sealed class NavigationTests(Browser browser)
     [Slow]
     public async Task The_search_opens_an_object_by_name_and_reports_a_list_that_it_could_not_read()
     {
-        await browser.ContentsAsync();
+        var contents = await browser.ContentsAsync();
         await using var window = await browser.SignedInAsync();
         var page = window.Page;
         (string Query, string Title)[] searches =
@@ -68,7 +68,7 @@ public sealed class NavigationTests(Browser browser)
             ("archive", "archive"),
             ("job broke", "broken"),
             ("role management", "management"),
-            ("papers item", "Protected items"),
+            ("papers item", $"{contents.Papers} on {contents.Machine}"),
             ("admin", "Users and API tokens"),
             ("topol", "Topology"),
         ];

@@ -130,12 +130,12 @@ public sealed class RetentionTests(Browser browser) : IAsyncLifetime
     public async Task The_loss_of_a_snapshot_is_accepted_from_its_gap()
     {
         await _site.RunAsync("backup");
-        await Window.GoAsync("/coverage", "Coverage");
+        await Window.GoAsync("/items", "Items");
         await Expect(Window.Page.GetByText($"{_site.Vault.Folder}/data").First).ToBeVisibleAsync();
         var newest = (await _site.Vault.ListAsync())[0].GetProperty("id").GetString();
         File.Delete(Path.Join(_site.Vault.Location, "snapshots", newest));
 
-        await Window.LoadAsync("/coverage");
+        await Window.LoadAsync("/items");
         await Window.PressAsync("Accept the loss…");
         await Expect(Dialog).ToContainTextAsync($"Snapshot {newest![..8]}");
         await ConfirmAsync("retention-accept-loss", "Accept");
@@ -150,7 +150,7 @@ public sealed class RetentionTests(Browser browser) : IAsyncLifetime
     {
         await _site.BackUpSuspectChangeAsync();
 
-        await Window.GoAsync("/coverage", "Coverage");
+        await Window.GoAsync("/items", "Items");
         await Window.PressAsync("Accept the change…");
         await Expect(Dialog).ToContainTextAsync("The next prune of vault office will remove");
         await ConfirmAsync("retention-accept-change", "Accept");

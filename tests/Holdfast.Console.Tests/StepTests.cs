@@ -318,8 +318,8 @@ public sealed class StepTests(Browser browser)
         await window.PressAsync("Restore");
 
         await window.ResultAsync();
-        await window.GoAsync("/things", "Protected items");
-        await page.GetByLabel($"Restore points of {contents.Papers}").ClickAsync();
+        await window.GoAsync("/policies/library", "library");
+        await page.GetByLabel($"Restore {contents.Papers}").ClickAsync();
         await Assertions.Expect(window.RestoreItem(contents.Papers)).ToBeVisibleAsync();
         Assert.Equal("Run 1\n", await File.ReadAllTextAsync(Path.Join(target, contents.Papers, Contents.Register)));
         Assert.Empty(window.Faults);

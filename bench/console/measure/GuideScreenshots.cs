@@ -40,10 +40,10 @@ internal sealed class GuideScreenshots(DemoSite site, Window window)
         await SaveAsync("find-a-file", Page.GetByRole(AriaRole.Region, new() { Name = "In vault" }));
 
         await Page.SetViewportSizeAsync(1280, 900);
-        await window.GoAsync("/things", "Protected items");
-        await Expect(Page.Locator("td .badge.tone-ok")).ToHaveCountAsync(3);
+        await window.GoAsync("/items?kind=directory", "Items");
+        await Expect(Page.Locator("[data-label=RPO] .badge.tone-ok")).ToHaveCountAsync(3);
         await Expect(Page.Locator(".backup-days")).ToHaveCountAsync(3);
-        await SaveAsync("protected-items", Page.GetByLabel("Protected items, table"));
+        await SaveAsync("protected-items", Page.GetByLabel("Items, table"));
     }
 
     private ILocator Field(string name) => Page.GetByRole(AriaRole.Textbox, new() { Name = name, Exact = true });

@@ -54,7 +54,14 @@ internal static class PageTimes
         }
         """;
 
-    private static readonly string[] DetailPages = ["/roles/role-1", "/jobs/job-1", "/nodes/a", "/vaults/bench"];
+    private static readonly string[] DetailPages =
+    [
+        "/roles/role-1",
+        "/jobs/job-1",
+        "/nodes/a",
+        "/vaults/bench",
+        "/items?id=directory:/items/1",
+    ];
 
     private static readonly (string Name, string Link)[] RestoreSteps =
     [

@@ -52,7 +52,8 @@ export const overview: Overview = {
   jobs: { running: 1, failed24h: 1, retrying: 1, blocked: 1, incomplete: 1, paused: 1 },
   needs: [
     { severity: 'critical', sentence: 'Role reports failed 3 times within an hour and is left alone.', hint: 'Mend the cause, then start it.', link: '/roles/reports' },
-    { severity: 'warning', sentence: 'The last backup of /srv/data on c is 31 h old; its policy allows 24 h.', hint: 'Run home-nightly now, or see why it was missed.', link: '/things?state=broken' },
+    { severity: 'warning', sentence: 'The last backup of /srv/data on c is 31 h old; its policy allows 24 h.',
+      hint: 'Run home-nightly now, or see why it was missed.', link: '/items?state=broken' },
   ],
   approvals: { waiting: 1, forMe: 1 },
 };
@@ -106,14 +107,16 @@ export const policy: Policy = {
 };
 
 export const things: Thing[] = [
-  { name: '/home on b', kind: 'tree', node: 'b', policy: 'homes', key: 'home', state: 'met', overdue: false,
+  { name: '/home on b', kind: 'tree', node: 'b', policy: 'homes', key: 'tree:/home@b', state: 'met', overdue: false,
     rtoState: 'met', proofState: 'met', rpoSeconds: 86400, ageSeconds: 41000, worst30dSeconds: 88000,
     predictedSeconds: 90000, rtoSeconds: 340, lastSnapshot: ago(41000), lastProof: ago(200000),
     sentence: 'Backed up 11 h ago.' },
-  { name: '/srv/data on c', kind: 'tree', node: 'c', policy: 'homes', key: 'data', state: 'broken', overdue: true,
+  { name: '/srv/data on c', kind: 'tree', node: 'c', policy: 'homes', key: 'tree:/srv/data@c', state: 'broken',
+    overdue: true,
     rtoState: 'unknown', proofState: 'unknown', rpoSeconds: 86400, ageSeconds: 111600, worst30dSeconds: 111600,
     sentence: 'The last backup is 31 h old; 24 h are allowed.', hint: 'Run home-nightly now.' },
-  { name: 'orders', kind: 'database', node: 'a', policy: 'databases', key: 'orders', state: 'unknown', overdue: false,
+  { name: 'orders', kind: 'database', node: 'a', policy: 'databases', key: 'database:orders', state: 'unknown',
+    overdue: false,
     rtoState: 'unknown', proofState: 'unknown', rpoSeconds: 900, sentence: 'It was never backed up.' },
 ];
 

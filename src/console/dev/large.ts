@@ -35,7 +35,8 @@ export const jobs: JobInfo[] = Array.from({ length: 1000 }, (_, i) => ({ ...pick
 
 export const schedulers: Scheduler[] = nodes.slice(0, 60).map((node, i) => ({ node: node.name, state: i === 9 ? 'stopped' : 'running', reason: i === 9 ? 'new disk' : null, jobs: jobs.filter(job => job.owner === node.name) }) as Scheduler);
 
-export const things = names.flatMap((node, i) => ['/etc', '/home'].map(name => ({ ...pick(items, i % 29 === 7 ? 1 : 0), name, node })));
+export const things = names.flatMap((node, i) => ['/etc', '/home'].map(name => (
+  { ...pick(items, i % 29 === 7 ? 1 : 0), name, node, key: `tree:${name}@${node}` })));
 
 export const needs: Need[] = roles.filter(item => item.state === 'failed').concat(roles.slice(5, 40)).map(item => ({ severity: 'critical', sentence: `Role ${item.name} failed and is not running.`, hint: `See 'holdfast role explain ${item.name}'.`, link: '/alerts' }));
 

@@ -2,6 +2,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Plugin } from 'vite';
 import type { FailureOutlook } from '../generated/api';
 import * as small from './fixtures';
+import * as items from './items';
 import * as large from './large';
 
 // Answers like the service, from memory, so that pages can be worked on without a cluster: HOLDFAST_MOCK=1 npm run dev, or =large. Any password will do.
@@ -73,6 +74,9 @@ const routes: [string, Answer][] = [
   ['GET /history/audit', () => page(seed.audit)],
   ['GET /history/placements', () => page([{ role: 'orders', node: 'b', from: seed.ago(90000), to: seed.ago(7200), because: 'The lease of a ended.', outageSeconds: 2.4 }])],
   ['GET /things', ({ query }) => seed.things.filter(({ policy }) => policy === (query.get('policy') ?? policy))],
+  ['GET /coverage', () => items.coverage(seed.things)],
+  ['GET /coverage/item', ({ query }) => items.itemDetail(query.get('id') ?? '', seed.things)],
+  ['GET /snapshots/{id}/differences', () => [{ kind: 'modified', path: '/home/alice/notes.txt' }]],
   ['GET /backup-calendar', () => ({ days: [], items: [] })],
   ['GET /policies', () => [seed.policy]],
   ['POST /policies/{name}/run', () => ({ message: 'Queued 2 backups.', runs: [], warnings: [], isValid: true })],

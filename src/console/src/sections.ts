@@ -42,8 +42,7 @@ export const sections: Section[] = [
     title: 'Protect data',
     icon: icons.PoliciesIcon,
     pages: [
-      { to: '/coverage', text: 'Coverage', guide: 'coverage', needs: 'GET /coverage' },
-      { to: '/things', text: 'Protected items', guide: 'backup-policies', needs: 'GET /things' },
+      { to: '/items', text: 'Items', guide: 'coverage', needs: 'GET /coverage', also: ['/coverage', '/things'] },
       { to: '/policies', text: 'Policies', guide: 'backup-policies', needs: 'GET /policies', also: ['/new-policy'] },
       { to: '/vaults', text: 'Vaults', guide: 'vault-storage', needs: 'GET /vaults' },
       {

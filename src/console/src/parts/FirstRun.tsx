@@ -141,7 +141,7 @@ function Outcome({ snapshot }: { snapshot: SnapshotRow }) {
             <Link to="/policies">your policy</Link> too.{' '}
           </>
         )}
-        <Link to="/coverage">Coverage</Link> lists what is still at risk.
+        <Link to="/items">Items</Link> lists what is still at risk.
       </Text>
     </Alert>
   );

@@ -6,6 +6,7 @@ test.each([
   ['show', 'role:web@a', '/roles/web', 'Open role web'],
   ['show', 'postgresql:shop/timeline-2', '/databases/shop', 'Open database shop'],
   ['show', 'vault', '/vaults', 'Open the vaults'],
+  ['show', 'coverage:disk:shop/data/rpo-missed', '/items?id=disk%3Ashop%2Fdata', 'Open the item'],
   ['stop', 'role:web', '/roles/web', 'Open role web to stop it'],
   ['endMaintenance', 'shared-volume:data', '/shared-volumes', 'Open the shared volumes to end maintenance'],
 ])('%s %s links to %s', (verb, subject, page, label) => {

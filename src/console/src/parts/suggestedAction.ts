@@ -1,4 +1,5 @@
 import type { SuggestedAction } from '../../generated/api';
+import { itemLink, itemOfSubject } from './items/links';
 
 /** For each kind of subject: its noun, and its page. The name replaces the asterisk. */
 const kinds: Record<string, [noun: string, page: string]> = {
@@ -12,7 +13,7 @@ const kinds: Record<string, [noun: string, page: string]> = {
   'replicated-disk': ['the replicated disks', '/disks'],
   'shared-volume': ['the shared volumes', '/shared-volumes'],
   cluster: ['the topology', '/cluster'],
-  coverage: ['the coverage', '/coverage'],
+  coverage: ['the items', '/items'],
   history: ['the settings', '/settings'],
 };
 
@@ -24,8 +25,16 @@ const purposes: Record<string, string> = {
   endMaintenance: ' to end maintenance',
 };
 
+interface Step {
+  page: string;
+  label: string;
+  roleToStart?: string;
+}
+
 /** The console's words and page for an action; null if it does not know the verb or the subject. */
-export function describeAction(action?: SuggestedAction | null) {
+export function describeAction(action?: SuggestedAction | null): Step | null {
+  const item = action?.verb === 'show' ? itemOfSubject(action.subject) : undefined;
+  if (item) return { page: itemLink(item), label: 'Open the item' };
   const [kind = '', name = ''] = action?.subject.split(/[:/@]/) ?? [];
   const [known, purpose] = [kinds[kind], purposes[action?.verb ?? '']];
   if (!known || purpose === undefined) return null;

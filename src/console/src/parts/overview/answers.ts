@@ -149,7 +149,7 @@ const databaseCheck = (databases: NonNullable<Observed['databases']>): Check | n
   databases.length === 0 ? null : { title: 'Databases', to: '/databases', ...summarizeDatabases(databases) };
 
 export function isProtected({ overview }: Observed): Answer {
-  if (!overview) return answer([unknown('Coverage', '/coverage'), unknown('Failover', '/cluster')]);
+  if (!overview) return answer([unknown('Coverage', '/items'), unknown('Failover', '/cluster')]);
   return answer([
     coverageCheck(overview),
     rpoCheck(overview),
@@ -159,11 +159,11 @@ export function isProtected({ overview }: Observed): Answer {
 }
 
 function coverageCheck({ coverage }: Overview): Check {
-  if (!coverage) return unknown('Coverage', '/coverage', 'It has not been evaluated yet.');
+  if (!coverage) return unknown('Coverage', '/items', 'It has not been evaluated yet.');
   const { items, openGaps, acceptedGaps } = coverage;
   return {
     title: 'Coverage',
-    to: '/coverage',
+    to: '/items',
     tone: openGaps > 0 ? 'bad' : acceptedGaps > 0 ? 'warn' : 'ok',
     value: `${coverage.protected} of ${items} protected`,
     text: [openGaps && count(openGaps, 'open gap'), acceptedGaps && count(acceptedGaps, 'accepted gap')]
@@ -185,7 +185,7 @@ function rpoCheck({ things }: Overview): Check | null {
   };
   return {
     title: 'RPO',
-    to: '/things',
+    to: '/items',
     tone: broken + vaultUnreachable > 0 ? 'bad' : unsure > 0 ? 'unknown' : met > 0 ? 'ok' : 'calm',
     value: total > 0 ? `${met} of ${total} met` : 'Not set',
     text: Object.entries(counts)

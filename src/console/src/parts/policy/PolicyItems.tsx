@@ -2,12 +2,12 @@ import { Stack, Text } from '@mantine/core';
 import { useList } from '../../api/hooks';
 import type { Policy, PolicyStatusInfo, Thing } from '../../api/management';
 import { BackupDaysLegend, useBackupDays } from '../BackupDays';
-import { State } from '../Badge';
 import { DataTable } from '../DataTable';
 import { count, duration, some } from '../format';
-import { stateOf, urgencyOf } from '../itemState';
+import { RpoVerdict } from '../items/ItemVerdict';
+import { itemLink } from '../items/links';
+import { urgencyOf } from '../itemState';
 import { Panel } from '../Panel';
-import { VaultUnreachable } from '../PolicyStatus';
 import { restoreLink } from '../restore/links';
 import { Link } from '../router';
 import { sorted } from '../rows';
@@ -33,14 +33,16 @@ export function PolicyItems({ policy, fleet }: { policy: Policy; fleet: PolicySt
             {
               title: 'RPO',
               look: 'tight',
-              cell: (row) => (row.unreachableVaults ? <VaultUnreachable /> : <State of={stateOf(row)} />),
+              cell: (row) => <RpoVerdict of={row} />,
             },
             {
               title: 'Item',
               look: 'wide',
               cell: (row) => (
                 <>
-                  <bdi>{row.displayName ?? row.name}</bdi>
+                  <Link to={itemLink(row.key)}>
+                    <bdi>{row.displayName ?? row.name}</bdi>
+                  </Link>
                   {daysOf(row)}
                   <Text size="xs" c="dimmed">
                     {row.sentence} {row.hint}

@@ -5,6 +5,7 @@ import type { RunSummary, SummaryReport, VaultCapacity } from '../../api/reports
 import { State } from '../Badge';
 import { DataTable, type Column } from '../DataTable';
 import { bytes } from '../format';
+import { itemLink } from '../items/links';
 import { Panel } from '../Panel';
 import { Link } from '../router';
 import type { Tone } from '../tone';
@@ -121,7 +122,7 @@ export function GapTable({ gaps }: { gaps: SummaryReport['gaps'] }) {
       rowKey={(row) => `${row.item} ${row.kind}`}
       empty="No gaps."
       columns={[
-        { title: 'Item', cell: (row) => <Link to="/coverage">{row.displayName ?? row.item}</Link> },
+        { title: 'Item', cell: (row) => <Link to={itemLink(row.item)}>{row.displayName ?? row.item}</Link> },
         { title: 'State', cell: (row) => <State of={row.accepted ? 'accepted' : 'open'} /> },
         { title: 'Reason', cell: (row) => row.reason, look: 'wide' },
       ]}

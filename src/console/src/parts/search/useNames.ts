@@ -6,6 +6,7 @@ import { api } from '../../api/world';
 import { allowedSections } from '../../sections';
 import { useQueries } from '@tanstack/react-query';
 import type { Named } from './ranking';
+import { itemLink } from '../items/links';
 
 const source = <P extends GetPath>(list: P, label: string, names: (response: Result<`GET ${P}`>) => Named[]) => ({
   list,
@@ -49,11 +50,11 @@ const sources = [
   source('/policies', 'policies', (policies) => named('Policy', '/policies/', policies)),
   source('/vaults', 'vaults', (vaults) => named('Vault', '/vaults/', vaults)),
   source('/things', 'protected items', (items) =>
-    items.map(({ name, node, policy }) => ({
+    items.map(({ key, name, node, policy }) => ({
       kind: 'Protected item',
       name,
       detail: node ? `${policy} on ${node}` : policy,
-      to: path`/things?q=${name}`,
+      to: itemLink(key),
     })),
   ),
   source('/fleet', 'fleet machines', ({ machines }) => named('Fleet machine', '/fleet/', machines)),

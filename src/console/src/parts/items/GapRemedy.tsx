@@ -1,18 +1,18 @@
 import { Button, Code, Text } from '@mantine/core';
 import { useState } from 'react';
-import { executed } from '../api/acts';
-import { path } from '../api/client';
-import { useCan } from '../api/features';
-import { useChange } from '../api/hooks';
-import type { CoverageItem } from '../api/management';
-import { Act } from './Act';
-import { ConfirmDialog } from './ConfirmDialog';
-import { AcceptChange } from './retention/AcceptChange';
-import { AcceptFleetChange } from './retention/AcceptFleetChange';
-import { AcceptLoss } from './retention/AcceptLoss';
-import { go, Link } from './router';
-import { tell } from './toasts';
-import { told } from './told';
+import { executed } from '../../api/acts';
+import { path } from '../../api/client';
+import { useCan } from '../../api/features';
+import { useChange } from '../../api/hooks';
+import type { CoverageItem } from '../../api/management';
+import { Act } from '../Act';
+import { ConfirmDialog } from '../ConfirmDialog';
+import { AcceptChange } from '../retention/AcceptChange';
+import { AcceptFleetChange } from '../retention/AcceptFleetChange';
+import { AcceptLoss } from '../retention/AcceptLoss';
+import { go, Link } from '../router';
+import { tell } from '../toasts';
+import { told } from '../told';
 
 const touches = ['/coverage', '/overview', '/policies', '/jobs'];
 const retryLabels: Partial<Record<string, string>> = {

@@ -1,4 +1,4 @@
-import type { CoverageItem } from '../api/management';
+import type { CoverageItem } from '../../api/management';
 
 export function statusOf(item: CoverageItem): 'gap' | 'accepted' | 'unconfirmed' | 'protected' {
   if (item.protected) return item.unconfirmed ? 'unconfirmed' : 'protected';
