@@ -2,6 +2,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Plugin } from 'vite';
 import type { FailureOutlook } from '../generated/api';
 import * as small from './fixtures';
+import * as items from './items';
 import * as large from './large';
 
 // Answers like the service, from memory, so that pages can be worked on without a cluster: HOLDFAST_MOCK=1 npm run dev, or =large. Any password will do.
@@ -72,10 +73,15 @@ const routes: [string, Answer][] = [
   ['GET /audit', () => seed.audit],
   ['GET /history/audit', () => page(seed.audit)],
   ['GET /history/placements', () => page([{ role: 'orders', node: 'b', from: seed.ago(90000), to: seed.ago(7200), because: 'The lease of a ended.', outageSeconds: 2.4 }])],
-  ['GET /things', () => page(seed.things)],
-  ['GET /policies', () => page([{ name: 'homes', rpoSeconds: 86400, schedule: '0 2 * * *', things: ['/home'], vault: 'main' }])],
+  ['GET /things', ({ query }) => seed.things.filter(({ policy }) => policy === (query.get('policy') ?? policy))],
+  ['GET /coverage', () => items.coverage(seed.things)],
+  ['GET /coverage/item', ({ query }) => items.itemDetail(query.get('id') ?? '', seed.things)],
+  ['GET /snapshots/{id}/differences', () => [{ kind: 'modified', path: '/home/alice/notes.txt' }]],
+  ['GET /backup-calendar', () => ({ days: [], items: [] })],
+  ['GET /policies', () => [seed.policy]],
+  ['POST /policies/{name}/run', () => ({ message: 'Queued 2 backups.', runs: [], warnings: [], isValid: true })],
   ['GET /policy-status', () => [{ policy: 'homes', status: 'paused', reason: 'Job home-nightly is paused.', job: 'home-nightly' }]],
-  ['GET /policies/{name}', ({ names }) => ({ name: names[0], vault: 'main', schedule: '0 2 * * *', rpoSeconds: 86400 })],
+  ['GET /policies/{name}', ({ names }) => ({ ...seed.policy, name: names[0] })],
   ['PUT /policies/{name}', ({ names }) => done(`Policy ${names[0]} is in effect.`)],
   ['DELETE /policies/{name}', ({ names }) => done(`Policy ${names[0]} is removed.`)],
   ['POST /policies/{name}/preview', ({ body }) => ({ problems: body.includes('wrong') ? [{ field: 'schedule', message: 'It is no cron expression.' }] : [], diff: '+ job homes-b\n- job homes-old', jobs: [{ name: 'homes-b', schedule: '0 2 * * *', node: 'b' }] })],
