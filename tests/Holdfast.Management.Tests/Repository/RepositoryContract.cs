@@ -332,6 +332,8 @@ public abstract class RepositoryContract : IAsyncLifetime
         Assert.Equal("a1", await IdsAsync(new(Vault: "v1", Source: "a2") { To = Start.AddHours(2) }));
         Assert.Equal("b1", await IdsAsync(new(Vault: "v1", Id: "b")));
         Assert.Equal("d1", await IdsAsync(new(Vault: "v1", Text: "shop")));
+        Assert.Equal([Start.AddHours(6)], (await _database.Snapshots.ListLogTimesAsync("shop", default))["v1"]);
+        Assert.Empty(await _database.Snapshots.ListLogTimesAsync("b", default));
 
         async Task<string> SourcesAsync(string? vault, string? text) =>
             string.Join(' ', (await _database.Snapshots.ListSourcesAsync(vault, null, text, default)).Sources.Select(source => $"{source.Latest.Id}:{source.Count}"));
