@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
 using Holdfast.Protection.Scanning;
 using Holdfast.Vault.Blobs;
-using Holdfast.Vault.Crypto;
 
 namespace Holdfast.Sync.Deltas;
 
@@ -9,8 +8,7 @@ namespace Holdfast.Sync.Deltas;
 /// A file's hash: up to 1 MiB its SHA-256, and above that the SHA-256 of the SHA-256s of its 1 MiB segments, so that
 /// holes cost almost nothing.
 /// </summary>
-/// <param name="usesLanes">Whether <see cref="Sha256Lanes"/> hashes large files. The result is the same.</param>
-internal sealed class ContentDigest(bool usesLanes) : IDisposable
+internal sealed class ContentDigest : IDisposable
 {
     public const int SegmentLength = 1 << 20;
 
@@ -19,11 +17,7 @@ internal sealed class ContentDigest(bool usesLanes) : IDisposable
 
     private readonly IncrementalHash _segment = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
     private readonly IncrementalHash _segments = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-    private SegmentBatch? _batch;
     private int _filled;
-
-    public ContentDigest()
-        : this(Sha256Lanes.IsFaster) { }
 
     public long Length { get; private set; }
 
@@ -62,12 +56,7 @@ internal sealed class ContentDigest(bool usesLanes) : IDisposable
             if (_filled == SegmentLength)
                 CloseSegment();
             var length = Math.Min(data.Length, SegmentLength - _filled);
-            if (usesLanes && _filled == 0 && Length >= 2 * SegmentLength)
-                _batch ??= new(_segments);
-            if (_batch is null)
-                _segment.AppendData(data[..length]);
-            else
-                _batch.Append(data[..length]);
+            _segment.AppendData(data[..length]);
             _filled += length;
             Length += length;
             data = data[length..];
@@ -82,7 +71,6 @@ internal sealed class ContentDigest(bool usesLanes) : IDisposable
                 CloseSegment();
             if (_filled == 0 && end - Length > SegmentLength)
             {
-                _batch?.Flush();
                 _segments.AppendData(ZerosHash.Value);
                 Length += SegmentLength;
             }
@@ -99,8 +87,6 @@ internal sealed class ContentDigest(bool usesLanes) : IDisposable
         Span<byte> hash = stackalloc byte[BlobId.Length];
         if (Length > SegmentLength)
             CloseSegment();
-        _batch?.Flush();
-        ReleaseBatch();
         (Length > SegmentLength ? _segments : _segment).GetHashAndReset(hash);
         (Length, _filled) = (0, 0);
         return new(hash);
@@ -108,22 +94,13 @@ internal sealed class ContentDigest(bool usesLanes) : IDisposable
 
     public void Dispose()
     {
-        ReleaseBatch();
         _segment.Dispose();
         _segments.Dispose();
-    }
-
-    private void ReleaseBatch()
-    {
-        _batch?.Dispose();
-        _batch = null;
     }
 
     private void CloseSegment()
     {
         _filled = 0;
-        if (_batch is not null)
-            return;
         Span<byte> hash = stackalloc byte[BlobId.Length];
         _segment.GetHashAndReset(hash);
         _segments.AppendData(hash);

@@ -24,7 +24,7 @@ public sealed partial class VaultRepository
         CancellationToken token
     )
     {
-        var ids = FixedBlocks.Hash(batch, Sha256Lanes.IsFaster);
+        var ids = FixedBlocks.Hash(batch.Span);
         for (var index = 0; index < ids.Length; index++)
         {
             var block = batch[FixedBlocks.RangeOf(index, batch.Length)];
@@ -40,7 +40,7 @@ public sealed partial class VaultRepository
         CancellationToken cancellationToken
     )
     {
-        var reader = CreateUnhashedReader();
+        var reader = new PackReader(Backend, _key, new(_key, _zstd, false, false) { VerifiesIds = false }, ReadLimits);
         return Parallel.ForEachAsync(
             ids.Select(Find).GroupBy(blob => blob.Pack),
             new ParallelOptions { MaxDegreeOfParallelism = PacksReadBackAtOnce, CancellationToken = cancellationToken },

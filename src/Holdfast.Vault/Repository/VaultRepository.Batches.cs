@@ -10,23 +10,6 @@ public sealed partial class VaultRepository
         IReadOnlyList<BlobId> ids,
         Action<BlobId, ReadOnlyMemory<byte>> receive,
         CancellationToken cancellationToken
-    ) => LoadBatchAsync(_packs, ids, receive, cancellationToken);
-
-    /// <summary>The blobs are authenticated, but the caller must compare each with its ID.</summary>
-    internal Task LoadUnhashedBatchAsync(
-        IReadOnlyList<BlobId> ids,
-        Action<BlobId, ReadOnlyMemory<byte>> receive,
-        CancellationToken cancellationToken
-    ) => LoadBatchAsync(CreateUnhashedReader(), ids, receive, cancellationToken);
-
-    private PackReader CreateUnhashedReader() =>
-        new(Backend, _key, new(_key, _zstd, false, false) { VerifiesIds = false }, ReadLimits);
-
-    private Task LoadBatchAsync(
-        PackReader reader,
-        IReadOnlyList<BlobId> ids,
-        Action<BlobId, ReadOnlyMemory<byte>> receive,
-        CancellationToken cancellationToken
     )
     {
         var blobs = new List<PackedBlob>(ids.Count);
@@ -37,7 +20,7 @@ public sealed partial class VaultRepository
         }
 
         if (blobs.Count == 1)
-            return ReadRunAsync(reader, blobs, receive, cancellationToken);
+            return ReadRunAsync(blobs, receive, cancellationToken);
 
         blobs.Sort(static (a, b) => a.Pack == b.Pack ? a.Offset.CompareTo(b.Offset) : a.Pack.CompareTo(b.Pack));
         var runs = new List<Task>();
@@ -45,7 +28,7 @@ public sealed partial class VaultRepository
         {
             if (next < blobs.Count && AreAdjacent(blobs[next - 1], blobs[next]))
                 continue;
-            runs.Add(ReadRunAsync(reader, blobs[first..next], receive, cancellationToken));
+            runs.Add(ReadRunAsync(blobs[first..next], receive, cancellationToken));
             first = next;
         }
 
@@ -57,7 +40,6 @@ public sealed partial class VaultRepository
         first.Pack == second.Pack && (long)first.Offset + first.Length == second.Offset;
 
     private async Task ReadRunAsync(
-        PackReader reader,
         List<PackedBlob> run,
         Action<BlobId, ReadOnlyMemory<byte>> receive,
         CancellationToken cancellationToken
@@ -66,7 +48,7 @@ public sealed partial class VaultRepository
         try
         {
             await ReadPackAsync(
-                reader,
+                _packs,
                 run[0].Pack,
                 run,
                 (blob, content) =>

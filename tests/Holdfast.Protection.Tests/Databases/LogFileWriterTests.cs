@@ -20,8 +20,7 @@ public sealed class LogFileWriterTests
         content[used - 1] = 1;
         var expected = content.Chunk(Block).Select(block => BlobId.Of(block)).ToList();
 
-        Assert.Equal(expected, FixedBlocks.Hash(content, Sha256Lanes.IsSupported));
-        Assert.Equal(expected, FixedBlocks.Hash(content, usesLanes: false));
+        Assert.Equal(expected, FixedBlocks.Hash(content));
     }
 
     [Theory]

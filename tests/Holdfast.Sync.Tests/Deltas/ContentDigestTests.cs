@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
 using Holdfast.Sync.Deltas;
 using Holdfast.Vault.Blobs;
-using Holdfast.Vault.Crypto;
 
 namespace Holdfast.Sync.Tests.Deltas;
 
@@ -16,11 +15,11 @@ public sealed class ContentDigestTests
     [InlineData(10 * MiB)]
     [InlineData(15 * MiB + 77)]
     [InlineData(6 * MiB + 5, -3 * MiB, MiB, -2 * MiB + 5)]
-    public void Lanes_give_the_hash_of_the_hashes_of_the_segments(params int[] extents)
+    public void A_large_file_has_the_hash_of_the_hashes_of_the_segments(params int[] extents)
     {
         var file = new byte[extents.Sum(Math.Abs)];
         var (random, offset) = (new Random(1), 0);
-        using var digest = new ContentDigest(usesLanes: Sha256Lanes.IsSupported);
+        using var digest = new ContentDigest();
 
         foreach (var length in extents)
         {

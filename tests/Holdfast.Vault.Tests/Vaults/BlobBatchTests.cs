@@ -1,35 +1,14 @@
-using System.Security.Cryptography;
 using Holdfast.Vault.Backends;
 using Holdfast.Vault.Blobs;
-using Holdfast.Vault.Crypto;
 using Holdfast.Vault.Tests.Backends;
-using Holdfast.Vault.Tests.Vaults;
 
-namespace Holdfast.Vault.Tests.Crypto;
+namespace Holdfast.Vault.Tests.Vaults;
 
 [Tier(Tier.Quick), Area(Area.Backup)]
-public sealed class Sha256LanesTests
+public sealed class BlobBatchTests
 {
-    [LanesFact]
-    public void Messages_of_any_number_and_length_hash_as_the_platform_hashes_them()
-    {
-        var random = new Random(1);
-        for (var count = 0; count < 200; count++)
-        {
-            var messages = Enumerable
-                .Range(0, count % 25)
-                .Select(at => (ReadOnlyMemory<byte>)Bytes(random, at == 0 ? count : random.Next(600)))
-                .ToArray();
-            var hashes = new byte[messages.Length * SHA256.HashSizeInBytes];
-
-            Sha256Lanes.Hash(messages, hashes);
-
-            Assert.Equal(messages.SelectMany(message => SHA256.HashData(message.Span)), hashes);
-        }
-    }
-
     // Each blob still passes authentication, so only its hash shows that it is in the wrong place.
-    [LanesFact]
+    [Fact]
     public async Task A_batch_refuses_blobs_that_were_swapped_in_their_pack()
     {
         var (backend, random) = (new MemoryBackend(), new Random(1));
@@ -39,7 +18,7 @@ public sealed class Sha256LanesTests
             await vault.SaveAsync(BlobKind.Data, content, default);
         await vault.FlushAsync(default);
         BlobId[] ids = [.. contents.Select(content => BlobId.Of(content))];
-        using (var batch = await BlobBatch.LoadAsync(vault, ids, usesLanes: true, default))
+        using (var batch = await BlobBatch.LoadAsync(vault, ids, default))
             Assert.Equal(contents, ids.Select(id => batch[id].ToArray()));
 
         Assert.True(vault.Index.TryFind(BlobKind.Data, ids[0], out var one));
@@ -51,7 +30,7 @@ public sealed class Sha256LanesTests
         await backend.RemoveAsync(file, default);
         await backend.SaveAsync(file, pack, default);
 
-        var error = await Assert.ThrowsAsync<HoldfastException>(() => BlobBatch.LoadAsync(vault, ids, true, default));
+        var error = await Assert.ThrowsAsync<HoldfastException>(() => BlobBatch.LoadAsync(vault, ids, default));
         Assert.Contains("does not match its ID", error.Message);
     }
 
@@ -60,10 +39,5 @@ public sealed class Sha256LanesTests
         var bytes = new byte[length];
         random.NextBytes(bytes);
         return bytes;
-    }
-
-    private sealed class LanesFactAttribute : FactAttribute
-    {
-        public LanesFactAttribute() => Skip = Sha256Lanes.IsSupported ? null : "The processor has no AVX2.";
     }
 }
