@@ -69,10 +69,6 @@ public sealed class EtcdCluster(EtcdOptions options) : IDisposable
         }
     }
 
-    /// <summary>Changes where the other members reach one.</summary>
-    public Task UpdateMemberAsync(ulong memberId, IEnumerable<Uri> peerAddresses, CancellationToken cancellationToken) =>
-        AnyAsync(EtcdMethods.MemberUpdate, new MemberUpdateRequest { Id = memberId, PeerUrls = { peerAddresses.Select(ToText) } }, cancellationToken);
-
     /// <summary>Asks one member, one of the endpoints, how it is.</summary>
     public async Task<EtcdStatus> StatusAsync(Uri endpoint, CancellationToken cancellationToken)
     {

@@ -306,11 +306,11 @@ public abstract class RepositoryContract : IAsyncLifetime
         await _database.Alerts.PutAsync(acknowledged, "ann", default);
 
         Assert.Equal(acknowledged, await _database.Alerts.FindAsync(alert.Id, default));
-        Assert.Equal(acknowledged, Assert.Single(await _database.Alerts.NotClosedAsync(default)));
+        Assert.Equal([acknowledged], (await _database.Alerts.ListAsync(new("acknowledged"), default)).Items.ToArray());
         Assert.Empty((await _database.Alerts.ListAsync(new AlertsQuery("open"), default)).Items);
         await _database.Alerts.PutAsync(acknowledged with { State = "closed", Closed = Start.AddMinutes(5) }, null, default);
         Assert.Equal([new(Start, "open", null, alert.Sentence), new(Start.AddMinutes(2), "acknowledged", "ann", "on it"), new(Start.AddMinutes(5), "closed", null, alert.Sentence)], (await _database.Alerts.HistoryAsync(alert.Id, default)).ToArray());
-        Assert.Empty(await _database.Alerts.NotClosedAsync(default));
+        Assert.Empty((await _database.Alerts.ListAsync(new("acknowledged"), default)).Items);
     }
 
     [Fact]

@@ -29,23 +29,21 @@ public sealed class EtcdClusterTests
     }
 
     [Fact]
-    public async Task A_member_is_added_readdressed_and_removed()
+    public async Task A_member_is_added_and_removed()
     {
         await using var cluster = await EtcdTestCluster.StartAsync(3, tls: true);
         using var etcd = new EtcdCluster(cluster.Options);
-        var ports = EtcdTestCluster.FreePorts(2);
+        var ports = EtcdTestCluster.FreePorts(1);
 
         var (added, all) = await AddWhenSettledAsync(etcd, new Uri($"https://127.0.0.1:{ports[0]}"));
-        await etcd.UpdateMemberAsync(added.Id, [new Uri($"https://127.0.0.1:{ports[1]}")], None);
-        var updated = (await etcd.MembersAsync(None)).Single(member => member.Id == added.Id);
+        var listed = (await etcd.MembersAsync(None)).Single(member => member.Id == added.Id);
         await etcd.RemoveMemberAsync(added.Id, None);
 
         Assert.Equal(4, all.Length);
-        Assert.Equal("", updated.Name);
-        Assert.Equal(ports[1], updated.PeerAddresses.Single().Port);
+        Assert.Equal("", listed.Name);
+        Assert.Equal(ports[0], listed.PeerAddresses.Single().Port);
         Assert.Equal(3, (await etcd.MembersAsync(None)).Length);
         await etcd.RemoveMemberAsync(added.Id, None); // Gone already: no error.
-        Assert.Equal("store.etcd", (await Assert.ThrowsAsync<HoldfastException>(() => etcd.UpdateMemberAsync(added.Id, updated.PeerAddresses, None))).Code);
     }
 
     [Fact]

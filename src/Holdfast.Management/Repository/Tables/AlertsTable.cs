@@ -41,12 +41,6 @@ public sealed class AlertsTable
     public Task<AlertRow?> FindAsync(string id, CancellationToken cancellationToken) => _database.ReadAsync(async connection =>
         (await connection.QuerySingleOrDefaultAsync<Stored>(new CommandDefinition($"SELECT {List.Columns} FROM alerts WHERE id = @id", new { id }, cancellationToken: cancellationToken)))?.Show(), cancellationToken);
 
-    /// <summary>Everything that is not closed: what whoever judges rules begins with.</summary>
-    /// <exception cref="HoldfastException"><c>repository.down</c>.</exception>
-    public Task<ImmutableArray<AlertRow>> NotClosedAsync(CancellationToken cancellationToken) => _database.ReadAsync(async connection =>
-        (await connection.QueryAsync<Stored>(new CommandDefinition($"SELECT {List.Columns} FROM alerts WHERE state IN ('open', 'acknowledged') ORDER BY opened, key", cancellationToken: cancellationToken)))
-        .Select(row => row.Show()).ToImmutableArray(), cancellationToken);
-
     /// <summary>What became of an alert, oldest first.</summary>
     /// <exception cref="HoldfastException"><c>repository.down</c>.</exception>
     public Task<ImmutableArray<AlertChange>> HistoryAsync(string id, CancellationToken cancellationToken) => _database.ReadAsync(async connection =>
