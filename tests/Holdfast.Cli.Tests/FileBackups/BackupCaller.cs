@@ -143,10 +143,19 @@ internal sealed class BackupCaller(string caller, FleetSite site, WorkerFolder f
         return new(run.State is FleetRunState.Failed or FleetRunState.Incomplete, run.Reason, log, read);
     }
 
-    private bool HasCheckpoint() =>
+    /// <summary>Returns how much the checkpoint of a killed run says that it has saved.</summary>
+    public long SavedBytes()
+    {
+        var checkpoint = _checkpoint?.GetProperty("here") ?? JsonElement.Parse(File.ReadAllText(FindCheckpoint()!));
+        return checkpoint.GetProperty("savedBytes").GetInt64();
+    }
+
+    private bool HasCheckpoint() => FindCheckpoint() is not null;
+
+    private string? FindCheckpoint() =>
         Directory
             .GetFiles(_machine.Home, "checkpoint*", SearchOption.AllDirectories)
-            .Any(one => !Path.HasExtension(one));
+            .FirstOrDefault(one => !Path.HasExtension(one));
 
     private TestProcess Start(BackupOrder order, params string[] arguments)
     {

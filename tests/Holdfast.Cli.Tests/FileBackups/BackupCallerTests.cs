@@ -49,12 +49,13 @@ public sealed class BackupCallerTests(FleetSite site, WorkerFolder folder)
         File.WriteAllBytes($"{caller.Data}/file", RandomNumberGenerator.GetBytes(300 << 20));
         await caller.BackUpAsync(new(caller.Data) { IsKilledAtCheckpoint = true });
         Assert.Empty(await caller.SnapshotsAsync());
+        var saved = caller.SavedBytes();
 
         var report = await caller.BackUpAsync(new(caller.Data));
 
         Assert.False(report.IsAlarming, report.Result);
-        // The first checkpoint comes early if reading outruns saving.
-        Assert.InRange(report.BytesRead!.Value, 1, (300 << 20) - 1);
+        Assert.InRange(saved, 1, (300 << 20) - 1);
+        Assert.Equal((300 << 20) - saved, report.BytesRead);
         Assert.Equal(300 << 20, Assert.Single(await caller.SnapshotsAsync()).GetProperty("usedBytes").GetInt64());
     }
 
