@@ -101,6 +101,21 @@ public sealed class SourceTests
         Assert.Equal(outcome, ClusterSignals.OutcomeOf(signal, later)?.Word);
     }
 
+    [Theory]
+    [InlineData("online", null)]
+    [InlineData("blocked", "replaced")]
+    public void Lost_redundancy_is_not_resolved_by_the_role_going_down(string state, string? outcome)
+    {
+        var cluster = Cluster(Node("a", "up"));
+        var role = cluster.Roles[0] with { State = state, Desired = DesiredState.Online };
+        var down = cluster with { Roles = [role with { State = "failed" }] };
+        var failed = Assert.Single(ClusterSignals.Of(down, null, _ => false));
+
+        var signal = failed with { Trigger = AlertTrigger.RedundancyLost };
+
+        Assert.Equal(outcome, ClusterSignals.OutcomeOf(signal, cluster with { Roles = [role] })?.Word);
+    }
+
     [Fact]
     public void A_role_that_an_operators_word_brings_back_is_not_without_a_second_place()
     {

@@ -26,11 +26,11 @@ public static class ClusterSignals
 
     /// <summary>Why a role's signal has gone although the role does not run; otherwise null.</summary>
     public static AlertOutcome? OutcomeOf(AlertSignal signal, ClusterStatus cluster) =>
-        signal.Trigger is AlertTrigger.RoleFailed or AlertTrigger.RedundancyLost
-        && cluster.Roles.FirstOrDefault(one => signal.Subject == $"role:{one.Name}") is { } role
-        && (role.Desired == DesiredState.Offline || cluster.Stopped)
-            ? AlertOutcome.Deleted
-            : null;
+        signal.Trigger is not (AlertTrigger.RoleFailed or AlertTrigger.RedundancyLost)
+        || cluster.Roles.FirstOrDefault(one => signal.Subject == $"role:{one.Name}") is not { } role ? null
+        : role.Desired == DesiredState.Offline || cluster.Stopped ? AlertOutcome.Deleted
+        : signal.Trigger == AlertTrigger.RedundancyLost && role.State != "online" ? AlertOutcome.Replaced
+        : null;
 
     private static IEnumerable<AlertSignal> Nodes(ClusterStatus cluster)
     {
