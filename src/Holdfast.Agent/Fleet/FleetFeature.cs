@@ -99,7 +99,15 @@ internal sealed class FleetFeature(NodeContext node, VaultFeature vaults, Sealed
         catch (Exception error) when (error is HttpRequestException or IOException or OperationCanceledException)
         {
             if (!http.Response.HasStarted && !stop.IsCancellationRequested)
-                throw Unavailable(error is OperationCanceledException ? "its node did not answer." : error.Message);
+                throw Unavailable(
+                    error switch
+                    {
+                        OperationCanceledException => "its node did not answer.",
+                        HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError } =>
+                            "it is still starting, or it or its node has stopped. Try again.",
+                        _ => error.Message,
+                    }
+                );
             http.Abort(); // Half a download must not look complete.
         }
     }

@@ -210,7 +210,10 @@ internal sealed class JobOperations(LocalNode local, ClusterOperations operation
     {
         var role = view.Roles[job].Value;
         if (ClusterStop.Covers(view, job)) return "the cluster is stopped (start it with 'holdfast cluster start')";
-        if (role.Desired == DesiredState.Offline) return $"disabled (enable it with 'holdfast role start {job}')";
+        if (role.Desired == DesiredState.Offline)
+            return Contracts.Policies.PolicyJobKeys.JobOf(role)?.Text(Contracts.Policies.PolicyJobKeys.Policy) is { } policy
+                ? $"disabled (if policy {policy} is suspended, resume it; otherwise run 'holdfast role start {job}')"
+                : $"disabled (enable it with 'holdfast role start {job}')";
         if (view.Placements.TryGetValue(job, out var placement) && placement.Value.Phase == PlacementPhase.Failed) return "not assigned to a node: its role failed";
         if (role.Affinity.FirstOrDefault(other => other.Required) is { } company && (!view.Placements.TryGetValue(company.Role, out var there) || there.Value.IsFree)) return $"colocated role {company.Role} has no owner";
         return role.PossibleOwners.IsEmpty ? "not assigned to a node" : $"not assigned to a node; it can run only on {string.Join(", ", role.PossibleOwners)}";

@@ -85,6 +85,16 @@ internal static class FleetPreviews
             .. DryRun.List("Only these paths", request.Paths ?? []),
         ];
 
+    public static async Task<string[]> CompleteRecoveryAsync(NodeApiClient agent, CancellationToken stop) =>
+        (await agent.CallAsync(FleetApi.Get, stop)).Server?.RetentionPausedSince is { } since
+            ?
+            [
+                $"Would resume the fleet's retention, which has been paused since {Phrases.Instant(since)}.",
+                "Prunes would then remove expired snapshots again, also off site.",
+                "To list them, run 'holdfast fleet prune NAME --dry-run'.",
+            ]
+            : ["The fleet's retention is not paused."];
+
     public static async Task<string[]> ReplaceAsync(NodeApiClient agent, string credential, CancellationToken stop)
     {
         var fleet = await agent.CallAsync(FleetApi.Get, stop);

@@ -60,7 +60,9 @@ internal static class FleetMaintenanceCommands
             "complete-recovery",
             "Resume the fleet's retention, which a recovery has paused.",
             "holdfast fleet complete-recovery"
-        ).Does(async (run, stop) => run.Report.Done(await run.Agent.CallAsync(FleetApi.CompleteRecovery, stop)));
+        )
+            .Destructive((run, stop) => FleetPreviews.CompleteRecoveryAsync(run.Agent, stop))
+            .Does(async (run, stop) => run.Report.Done(await run.Agent.CallAsync(FleetApi.CompleteRecovery, stop)));
 
     public static Verb RotateSecret()
     {

@@ -23,7 +23,9 @@ internal static class RunJobCommand
         var wait = Arguments.Wait();
         var timeout = Arguments.Timeout();
         var yes = Confirmation.Option();
-        return new Verb("run", "Run a job now, regardless of its schedule.", "holdfast job run nightly", "holdfast job run nightly --wait --timeout 2h") { job, wait, timeout, yes }
+        return new Verb("run", "Run a job now. A paused job, or one outside its window, waits.",
+            "holdfast job run nightly", "holdfast job run nightly --wait --timeout 2h")
+            { job, wait, timeout, yes }
             .Destructive((run, stop) => JobPreviews.RunAsync(run.Agent, run.Get(job), stop))
             .Does(async (run, cancellationToken) =>
             {

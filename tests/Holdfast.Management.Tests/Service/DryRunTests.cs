@@ -143,6 +143,7 @@ public sealed partial class DryRunTests(DevService dev) : IClassFixture<DevServi
         await AssertPreviewAsync("fleet delete pc", "all its backups");
         await AssertPreviewAsync("fleet set pc --label sales", "sales");
         await AssertPreviewAsync("fleet rotate-secret", "1 machine");
+        await AssertPreviewAsync("fleet complete-recovery", "is not paused");
         await AssertSameRefusalAsync("fleet delete x", "fleet forget pc 12345678");
 
         Assert.Equal(before, await RunAsync("fleet show pc"));
