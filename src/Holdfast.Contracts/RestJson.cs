@@ -65,6 +65,7 @@ namespace Holdfast.Contracts;
 [JsonSerializable(typeof(CreateAsked))]
 [JsonSerializable(typeof(UnlockAsked))]
 [JsonSerializable(typeof(CheckAsked))]
+[JsonSerializable(typeof(VerifyRequest))]
 [JsonSerializable(typeof(PruneAsked))]
 [JsonSerializable(typeof(ForgetAsked))]
 [JsonSerializable(typeof(CopyAsked))]

@@ -99,6 +99,29 @@ public sealed class ItemPageTests(Browser browser) : IAsyncLifetime
 
     [ConsoleFact]
     [Slow]
+    public async Task An_older_point_is_tested_without_a_verification_job()
+    {
+        await _site.RunAsync("backup");
+        await File.WriteAllTextAsync($"{_site.Data}/new", "added");
+        await _site.RunAsync("backup");
+        await Window.GoAsync("/policies/daily", "daily");
+        await Window.Page.GetByRole(AriaRole.Link, new() { Name = _site.Data }).First.ClickAsync();
+        await Expect(Points).ToHaveCountAsync(2);
+
+        await Points.Last.GetByText("Test", new() { Exact = true }).ClickAsync();
+        await Window.Control(AriaRole.Textbox, "Scratch directory").FillAsync(_site.Vault.Folder);
+        await Window.CheckLayoutAsync("item-test");
+        await Window.PressAsync("Start test");
+
+        await Window.SeesAsync("Completed");
+        await Window.Page.GoBackAsync();
+        await Expect(Points.Last.Locator("[data-label=Verified] time")).ToBeVisibleAsync();
+        await Expect(Points.First.Locator("[data-label=Verified] time")).ToHaveCountAsync(0);
+        Assert.Empty(Window.Faults);
+    }
+
+    [ConsoleFact]
+    [Slow]
     public async Task A_policys_page_leads_to_its_item_and_an_unknown_item_is_reported()
     {
         await Window.GoAsync("/policies/daily", "daily");

@@ -48,7 +48,7 @@ public sealed record TimelinePoint(string Id, DateTimeOffset Time, PointState St
     /// <summary>Gets the result of its last test restore.</summary>
     public SnapshotProof? Verification { get; init; }
 
-    /// <summary>Gets the verification job that would test it now. Such a job tests only the newest point.</summary>
+    /// <summary>Gets the verification job that would test it now. Only the newest point has one.</summary>
     public string? VerificationJob { get; init; }
 }
 

@@ -94,6 +94,8 @@ public static class JobKinds
                 RecordFormat.RequireKey(key, Policies.PolicyJobKeys.SinceFormat, format, $"Job {role.Name}");
             foreach (var key in BackupExclusions.Properties.Select(rule => rule.Name).Where(job.Properties.ContainsKey))
                 RecordFormat.RequireKey(key, BackupExclusions.SinceFormat, format, $"Job {role.Name}");
+            if (job.Text("run") == ProofJob.Kind.Name && job.Properties.ContainsKey("snapshot"))
+                RecordFormat.RequireKey("snapshot", ProofJob.SnapshotFormat, format, $"Job {role.Name}");
             if (job.Properties.ContainsKey("boot"))
                 RecordFormat.RequireKey("boot", 2, format, $"Job {role.Name}");
             if (job.Properties.ContainsKey(BackupSettings.ConsistencyKey))

@@ -118,6 +118,9 @@ public static class VaultApi
             "Checks the integrity of a vault and optionally reads its data."
         );
 
+    public static Contract<VerifyRequest, VaultWorkAnswer> Verify =>
+        new(Group, "POST /vaults/{name}/verify", Configures, [], "Starts a test restore of one snapshot.");
+
     public static Contract<PruneAsked, VaultWorkAnswer> Prune =>
         new(
             Group,

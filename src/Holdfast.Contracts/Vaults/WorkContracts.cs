@@ -20,6 +20,12 @@ public sealed record CreateAsked(string? Like = null);
 /// <param name="All">Also locks of who may be at work: what they are writing will be given up.</param>
 public sealed record UnlockAsked(bool All = false);
 
+/// <summary>POST /api/v1/vaults/{name}/verify</summary>
+/// <param name="Snapshot">The ID of a snapshot of files, of an image, or of a database's base backup.</param>
+/// <param name="Scratch">A directory on the node with room for the whole snapshot.</param>
+/// <param name="Node">The node that restores it; null for the vault's own.</param>
+public sealed record VerifyRequest(string Snapshot, string Scratch, string? Node = null);
+
 /// <summary>POST /api/v1/vaults/{name}/check</summary>
 /// <param name="Read">How much of the data is read and compared: 100%, 10%, 50G or 1/7; null for none, then only what is listed is compared.</param>
 /// <param name="Node">Where; null for the vault's own, or any that is up.</param>

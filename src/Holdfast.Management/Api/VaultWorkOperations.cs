@@ -25,6 +25,7 @@ internal sealed class VaultWorkOperations(KeyDesk keys, WorkDesk work, Policies.
         VaultApi.Unlock.HandledBy(async (http, by, asked) =>
             new Done(await keys.UnlockAsync(NodeApi.Part(http, "name"), asked, by, http.RequestAborted))),
         Work(VaultApi.Check, work.CheckAsync),
+        Work(VaultApi.Verify, work.VerifyAsync),
         Work(VaultApi.Prune, work.PruneAsync),
         Work(VaultApi.Forget, work.ForgetAsync),
         Work(VaultApi.Copy, work.CopyAsync),

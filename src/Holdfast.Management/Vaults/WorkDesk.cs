@@ -21,6 +21,15 @@ internal sealed class WorkDesk(VaultDesk vaults, JobDesk jobs)
     public Task<VaultWorkAnswer> CheckAsync(string name, CheckAsked asked, Person by, CancellationToken cancellationToken) =>
         BeginAsync(name, "check", asked.Node, new CheckJob(VaultOf(name), asked.Read), by, cancellationToken);
 
+    /// <summary>Restores one snapshot to a scratch directory and verifies it.</summary>
+    /// <exception cref="HoldfastException">Code <c>request.invalid</c>, or what the node says of the job.</exception>
+    public Task<VaultWorkAnswer> VerifyAsync(string name, VerifyRequest request, Person by, CancellationToken stop)
+    {
+        var id = Ids([request.Snapshot ?? ""])[0];
+        var job = new ProofJob(VaultOf(name), request.Scratch, null, null, [], null) { Snapshot = id };
+        return BeginAsync(name, "verify", request.Node, job, by, stop);
+    }
+
     /// <summary>Removes what no snapshot needs.</summary>
     /// <exception cref="HoldfastException">What the node says.</exception>
     public Task<VaultWorkAnswer> PruneAsync(string name, PruneAsked asked, Person by, CancellationToken cancellationToken)

@@ -107,6 +107,7 @@ const routes: [string, Answer][] = [
   ['POST /vaults/{name}/keys', () => done('Key 0badc0de11 was added.')],
   ['DELETE /vaults/{name}/keys/{key}', () => done('It opens the vault no more.')],
   ['POST /vaults/{name}/unlock', () => done('No lock was left behind.')],
+  ['POST /vaults/{name}/verify', () => ({ operation: null, job: 'verify-1', reason: 'Job verify-1 started.' })],
   ['POST /vaults/{name}/check', () => ({ operation: null, job: 'check-1', reason: 'Job check-1 works on it.' })],
   ['POST /vaults/{name}/forget', () => ({ reason: '1 of 2 snapshots would be forgotten.', snapshots: [{ id: '1', taken: seed.ago(9e3), host: 'a', paths: ['/srv'], stays: true, because: ['last snapshot'] }, { id: '2', taken: seed.ago(9e5), host: 'a', paths: ['/srv'], stays: false, because: [] }] })],
   ['POST /vaults/{name}/catalogue', () => done('It is read anew.')],

@@ -51,8 +51,17 @@ public sealed class DatabaseWorkerTests(WorkerFolder folder) : IClassFixture<Wor
         Assert.True(proven.Completed, proven.Reason);
         Assert.Contains("database orders was restored and its server started on it", proven.Reason, StringComparison.Ordinal);
         Assert.True(proven.Figures!["logs"] >= 2, $"{proven.Figures["logs"]} files of log were replayed");
+        var ofBase = await VerifyAsync(next.Snapshot!);
+        Assert.Equal((true, next.Snapshot), (ofBase.Completed, ofBase.Proved));
+        Assert.Contains("[proof.not-a-base]", (await VerifyAsync(more[0].Snapshot!)).Reason, StringComparison.Ordinal);
         Assert.StartsWith("full", (await RunAsync("orders", "b", ("data", elsewhere.Data), ("type", "differential"), ("full-every", "1ms"))).Reason, StringComparison.Ordinal);
         foreach (var made in (string[])[moved, scratch]) Directory.Delete(made, recursive: true);
+
+        Task<WorkerMessage.Result> VerifyAsync(string id)
+        {
+            var keys = folder.Properties(("scratch", PropertyValue.Of(scratch)), ("snapshot", PropertyValue.Of(id)));
+            return new WorkerInProcess("proof", new JobOfTest("one", keys).Begin("c", 1).Assignment).ResultAsync();
+        }
     }
 
     [Fact]

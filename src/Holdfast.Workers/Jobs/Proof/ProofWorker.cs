@@ -15,8 +15,9 @@ using Holdfast.Workers.Databases;
 namespace Holdfast.Workers.Jobs;
 
 /// <summary>
-/// Proves that the newest snapshot can be restored: by restoring it to scratch and comparing, or, where it is of a database, by starting the server on it. What it finds is the run's row in
-/// the ledger: the evidence, and by its end the evidence's age.
+/// Proves that a snapshot can be restored: by restoring it to scratch and comparing, or, where it is of a database, by
+/// starting the server on it. What it finds is the run's row in the ledger: the evidence, and by its end the
+/// evidence's age.
 /// </summary>
 internal sealed class ProofWorker(TimeProvider time) : Worker<ProofJob>(ProofJob.Kind)
 {
@@ -56,7 +57,11 @@ internal sealed class ProofWorker(TimeProvider time) : Worker<ProofJob>(ProofJob
                 Hosts = job.Host is { } host ? [host] : [],
                 TagLists = job.Tags.ToList() is { Count: > 0 } tags ? [tags] : [],
             };
-            var newest = SnapshotData.FindNewest(assignment, all, filter)
+            var tested = (
+                job.Snapshot is { } id
+                    ? new SnapshotChoice(id, "").Find(all, filter)
+                    : SnapshotData.FindNewest(assignment, all, filter)
+            )
                 ?? throw new HoldfastException(
                     ErrorKind.NotFound,
                     "proof.nothing",
@@ -64,40 +69,47 @@ internal sealed class ProofWorker(TimeProvider time) : Worker<ProofJob>(ProofJob
                     "Run a backup first, or check the job's host and tags. Snapshots of other clusters do not count, "
                         + "nor do those of a database or file system that was replaced."
                 );
+            if (job.Snapshot is not null && DatabaseFacts.Of(tested) is { Type: DatabaseBackupType.Log })
+                throw new HoldfastException(
+                    ErrorKind.Invalid,
+                    "proof.not-a-base",
+                    $"Snapshot {tested.ShortId} holds only a part of a database's log.",
+                    "Name a base backup, or run 'holdfast database verify' with a target."
+                );
             talk.Log(
-                $"verifying snapshot {newest.ShortId} of {newest.Hostname}, {newest.Time.UtcDateTime:yyyy-MM-dd HH:mm}Z"
+                $"verifying snapshot {tested.ShortId} of {tested.Hostname}, {tested.Time.UtcDateTime:yyyy-MM-dd HH:mm}Z"
             );
             var guests = new UnbootedVms(opened, assignment, talk);
             if (job.Boot is { } boot)
             {
                 if (
-                    !newest.Facts.IsMachine
-                    && await ImageSnapshot.FindAsync(opened.Repository, newest, opened.Working) is null
+                    !tested.Facts.IsMachine
+                    && await ImageSnapshot.FindAsync(opened.Repository, tested, opened.Working) is null
                 )
                     throw new HoldfastException(
                         ErrorKind.Invalid,
                         "image.not-one",
-                        $"Snapshot {newest.ShortId} is not an image, so it cannot be booted.",
+                        $"Snapshot {tested.ShortId} is not an image, so it cannot be booted.",
                         "Set the job's host and tags to select images, or remove boot."
                     );
-                var restored = await ProveAsync(opened, newest, scratch, job.SampleBytes, talk);
+                var restored = await ProveAsync(opened, tested, scratch, job.SampleBytes, talk);
                 if (!restored.Completed)
                     return restored;
-                var booted = await new BootProof(opened, talk, time).RunAsync(restored, newest, boot, scratch);
-                return await guests.AddToAsync(booted, newest);
+                var booted = await new BootProof(opened, talk, time).RunAsync(restored, tested, boot, scratch);
+                return await guests.AddToAsync(booted, tested);
             }
 
-            return DatabaseFacts.Of(newest) is { } database
+            return DatabaseFacts.Of(tested) is { } database
                 ? await ProveAsync(
                     opened,
                     DatabaseCatalog.ChainOf(DatabaseCatalog.Of(all), database.Name, database.Id),
                     unreadable,
-                    newest,
+                    tested,
                     scratch,
-                    job.Programs,
+                    job,
                     talk
                 )
-                : await guests.AddToAsync(await ProveAsync(opened, newest, scratch, job.SampleBytes, talk), newest);
+                : await guests.AddToAsync(await ProveAsync(opened, tested, scratch, job.SampleBytes, talk), tested);
         });
     }
 
@@ -153,26 +165,24 @@ internal sealed class ProofWorker(TimeProvider time) : Worker<ProofJob>(ProofJob
         WorkerVault opened,
         IReadOnlyList<DatabaseSnapshot> chain,
         IEnumerable<string> unreadable,
-        Snapshot newest,
+        Snapshot tested,
         string scratch,
-        string? programs,
+        ProofJob job,
         WorkerTalk talk
     )
     {
         var (begun, facts) = (time.GetTimestamp(), chain[^1].Facts);
-        var engine = DatabaseEngines.Of(facts, programs, time);
+        var engine = DatabaseEngines.Of(facts, job.Programs, time);
+        var rehearsal = new DatabaseRehearsal(engine, opened.Repository, time);
         if (Directory.Exists(scratch))
             Directory.Delete(scratch, recursive: true); // Of a proof that was killed.
         DatabaseProof proof;
         try
         {
-            proof = (
-                await new DatabaseRehearsal(engine, opened.Repository, time).ProveLatestAsync(
-                    chain,
-                    scratch,
-                    opened.Working
-                )
-            ).WithUnreadable(unreadable);
+            var proving = job.Snapshot is null
+                ? rehearsal.ProveLatestAsync(chain, scratch, opened.Working)
+                : rehearsal.ProveAsync(chain, RecoveryTarget.Immediate, tested.Id, scratch, opened.Working);
+            proof = (await proving).WithUnreadable(unreadable);
         }
         finally
         {
@@ -185,7 +195,7 @@ internal sealed class ProofWorker(TimeProvider time) : Worker<ProofJob>(ProofJob
         foreach (var warning in proof.Warnings)
             talk.Log("warning: " + warning);
         var bad = proof.Checks.Count(check => !check.IsGood && !check.IsSkipped);
-        var figures = FiguresOf(newest, begun)
+        var figures = FiguresOf(tested, begun)
             .Add("bytes", proof.Bytes)
             .Add("logs", proof.Logs)
             .Add("checks", proof.Checks.Count)
@@ -198,14 +208,14 @@ internal sealed class ProofWorker(TimeProvider time) : Worker<ProofJob>(ProofJob
                 Completed: true,
                 $"database {facts.Name} was restored and its server started on it, at {proof.ReachedPoint}; checks: {DatabaseTexts.Summary(proof.Checks)}",
                 Figures: figures,
-                Proved: newest.LastingId
+                Proved: tested.LastingId
             )
             : new WorkerMessage.Result(
                 Completed: false,
                 $"database {facts.Name} failed verification: {proof.Failure?.TrimEnd('.') ?? $"{bad} of {proof.Checks.Count} checks failed; see the job's log"}",
                 ErrorClass.Permanent,
                 Figures: figures,
-                Proved: newest.LastingId
+                Proved: tested.LastingId
             );
     }
 

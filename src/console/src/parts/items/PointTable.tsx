@@ -13,6 +13,7 @@ import { When } from '../When';
 import { ChangesDialog } from './ChangesDialog';
 import { LastVerification } from './ItemCells';
 import { pointLink } from './links';
+import { TestPoint } from './TestPoint';
 import { pointsOf, pointTones, type PointInVault } from './timeline';
 
 /** An item's restore points with what can be done from each; only the one that is selected in the timeline, if any. */
@@ -76,6 +77,7 @@ function PointActions({ vault, point }: PointInVault) {
           Changes
         </Button>
       )}
+      {!job && <TestPoint vault={vault} point={point} name={name} />}
       {job && (
         <Act
           size="compact-xs"
