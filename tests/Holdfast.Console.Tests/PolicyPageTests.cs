@@ -127,6 +127,8 @@ public sealed class PolicyPageTests(Browser browser) : IAsyncLifetime
         await Window.PressAsync("Edit");
         await Window.Control(AriaRole.Textbox, "Pre-command").FillAsync($"echo before >> {log}");
         await Window.Control(AriaRole.Textbox, "Post-command").FillAsync($"echo $HOLDFAST_RESULT >> {log}");
+        await Window.Control(AriaRole.Textbox, "Command timeout").FillAsync("soon");
+        await Expect(Window.Control(AriaRole.Textbox, "Command timeout")).ToHaveAttributeAsync("aria-invalid", "true");
         await Window.Control(AriaRole.Textbox, "Command timeout").FillAsync("5m");
         await Window.PressAsync("Apply");
         await Window.HeadingAsync("daily");
@@ -135,6 +137,26 @@ public sealed class PolicyPageTests(Browser browser) : IAsyncLifetime
 
         await Expect(Window.Control(AriaRole.Region, "Last runs")).ToContainTextAsync("Completed");
         Assert.Equal("before\nok\n", await File.ReadAllTextAsync(log));
+        Assert.Empty(Window.Faults);
+    }
+
+    [ConsoleFact]
+    [Slow]
+    public async Task The_preview_follows_the_exclusions_of_the_form()
+    {
+        await File.WriteAllBytesAsync($"{_site.Data}/large", new byte[4096]);
+        await Window.GoAsync("/policies/daily/edit", "Edit daily");
+        var preview = Window.Control(AriaRole.Region, "Preview");
+        await Expect(preview).ToContainTextAsync("in 2 files");
+
+        await Window.PressAsync("Other exclusions");
+        await Window.Control(AriaRole.Textbox, "Largest file to include").FillAsync("1K");
+        await Window.Control(AriaRole.Textbox, "Patterns that ignore case").FillAsync("*.iso");
+        await Window.Page.Keyboard.PressAsync("Enter");
+
+        await Expect(preview).ToContainTextAsync("in 1 file.");
+        await Expect(preview).ToContainTextAsync("Patterns that ignore case of item 1 has '*.iso', which matches");
+        await Window.CheckPageAsync("policy-exclusions");
         Assert.Empty(Window.Faults);
     }
 

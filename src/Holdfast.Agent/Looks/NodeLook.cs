@@ -36,6 +36,8 @@ internal sealed class NodeLook(
             ),
             LookKind.Volumes => CallAsync(ListingHelpers.ListVolumes, new(helpers.RunDirectory)),
             LookKind.ReplayRisks when look.Server is { } server => CallAsync(ListingHelpers.FindReplayRisks, server),
+            LookKind.SourceSize when look.Source is { Paths: not null } source && source.Paths.All(Path.IsPathRooted) =>
+                CallAsync(ListingHelpers.MeasureSource, source),
             LookKind.Probe => ProbeAsync(Given(look.Vault, "vault")),
             LookKind.Usage => CallAsync(ListingHelpers.MeasureVault, new(Given(look.Vault, "vault"), "")),
             LookKind.Snapshots => ListSnapshotsAsync(),

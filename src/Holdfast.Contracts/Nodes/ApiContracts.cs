@@ -263,7 +263,15 @@ public sealed record CalendarChange(string Calendar, string Action);
 public sealed record RoleChange(string Role, string Action, IReadOnlyList<FieldChange> Fields, IReadOnlyList<string> Restarts, bool IsJob = false, bool IsSync = false);
 
 /// <summary>One changed field; null means absent.</summary>
-public sealed record FieldChange(string Path, string? Before, string? After);
+public sealed record FieldChange(string Path, string? Before, string? After)
+{
+    /// <summary>Compares two sets of values by their paths.</summary>
+    public static IEnumerable<FieldChange> Between(
+        IReadOnlyDictionary<string, string> before, IReadOnlyDictionary<string, string> after) =>
+        after.Keys.Union(before.Keys)
+            .Select(path => new FieldChange(path, before.GetValueOrDefault(path), after.GetValueOrDefault(path)))
+            .Where(field => field.Before != field.After);
+}
 
 /// <summary>POST /v1/move-store: moves a cluster of one machine to a store that others can share. Answered by a stream of <see cref="ProgressLine"/>; then the agent restarts.</summary>
 /// <param name="Address">The address at which other nodes will reach this one.</param>

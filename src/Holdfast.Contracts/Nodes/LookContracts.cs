@@ -67,6 +67,9 @@ public enum LookKind
 
     /// <summary>What would make a replay of a running server's binary log inexact.</summary>
     ReplayRisks,
+
+    /// <summary>The size of what a backup would read, and the patterns that match nothing.</summary>
+    SourceSize,
 }
 
 /// <summary>
@@ -125,6 +128,10 @@ public sealed record LookRequest(
     /// <summary>Gets the database server to ask.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public Helpers.Vaults.ServerAddress? Server { get; init; }
+
+    /// <summary>Gets the directories or the image to measure.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public Helpers.Vaults.SourceQuery? Source { get; init; }
 
     /// <summary>Gets the disaster recovery to plan.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]

@@ -13,6 +13,9 @@ public sealed record PolicyPreview(ImmutableArray<PolicyProblem> Problems, Immut
 {
     /// <summary>Gets what the change does to the snapshots of each vault; absent if it affects none.</summary>
     public IReadOnlyList<RetentionReport>? Retention { get; init; }
+
+    /// <summary>Gets the size of its items on nodes. Only a preview has it.</summary>
+    public SizeEstimate? Size { get; init; }
 }
 
 /// <summary>One job in a preview.</summary>

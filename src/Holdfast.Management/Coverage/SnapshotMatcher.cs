@@ -117,6 +117,7 @@ internal static class SnapshotMatcher
         }
 
         return isHeld
+            && content.Facts.SkippedPaths?.Any(skipped => IsWithin(data.Path, skipped)) != true
             && !content.Facts.Excludes.Any(pattern => Excludes(pattern, data.Path))
             && !(content.Facts.ExcludesIgnoringCase ?? []).Any(pattern =>
                 Excludes(pattern.ToUpperInvariant(), data.Path.ToUpperInvariant())

@@ -20,11 +20,12 @@ internal sealed record ObjectUpdate(DeclaredObject Declared, JsonObject? Before,
         var (before, after) = (Kind.Shape.Flatten(Before).ToDictionary(), Kind.Shape.Flatten(After).ToDictionary());
         List<FieldChange> fields =
         [
-            .. from key in after.Keys.Union(before.Keys)
-            let old = before.GetValueOrDefault(key)
-            let next = after.GetValueOrDefault(key)
-            where old != next
-            select new FieldChange($"{Declared.Path}.{key}", Show(key, old, Hidden), Show(key, next, "(new secret)")),
+            .. from one in FieldChange.Between(before, after)
+            select new FieldChange(
+                $"{Declared.Path}.{one.Path}",
+                Show(one.Path, one.Before, Hidden),
+                Show(one.Path, one.After, "(new secret)")
+            ),
         ];
         var action =
             Before is null ? "create"

@@ -170,7 +170,7 @@ internal sealed class ServiceParts : IAsyncDisposable
                     agent, policies, probes, _fleet, coverage, compliance, policyJobs, format),
                 compliance,
                 new PolicyRunner(agent, policies, policyJobs, format),
-                new PolicyProbe(agent, policies, vaults, _follower, time),
+                new PolicyProbe(agent, policies, vaults, _follower, _capacity, time),
                 expiry).All(),
             .. new RetentionOperations(policies, policyJobs, expiry, unmanaged, new(agent, policies, vaults, expiry),
                 new(vaults, presence, time)).All(),

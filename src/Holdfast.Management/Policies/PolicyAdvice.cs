@@ -1,6 +1,5 @@
 using Holdfast.Cluster.Calendars;
 using Holdfast.Cluster.Jobs;
-using Holdfast.Cluster.Naming;
 using Holdfast.Configuration.Jobs;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Policies;
@@ -52,18 +51,6 @@ internal static class PolicyAdvice
                     $"has no 'within', so vault {copy.Vault} gets the base backups of databases without their log.");
         }
     }
-
-    /// <summary>Names the directories that a prune or a test restore could look for on the wrong node.</summary>
-    public static IEnumerable<PolicyProblem> OfPlacement(
-        Policy policy, IEnumerable<PolicyVault> vaults, IReadOnlyCollection<NodeName> nodes) =>
-        from vault in vaults
-        where nodes.Count > 1 && policy.Schedule.Required.IsEmpty && policy.Vaults.Contains(vault.Name)
-        where vault.Node is not null && !VaultPlace.IsOnServer(vault.Location)
-        where !policy.Retention.Keep.IsEmpty || policy.Verification.ProofWhen is not null
-        select new PolicyProblem(
-            "schedule.required",
-            "is not set, so prunes and test restores may run on any node. They fail on a node that lacks "
-                + $"{vault.Location}. If only {vault.Node} has vault {vault.Name}, set it to [{vault.Node}].");
 
     /// <summary>The longest time between two due runs; null when it cannot be told.</summary>
     private static TimeSpan? LongestPause(JobSpec job)

@@ -65,11 +65,13 @@ public static class PolicyCompiler
         warnings.AddRange(VaultOverlap.Warnings(things, vaults.Where(vault => named.Contains(vault.Name)), inventory));
         warnings.AddRange(PolicyAdvice.OfCopies(policy, own, things));
         var nodes = inventory.Nodes.Where(node => node.RunsJobs).Select(node => new NodeName(node.Name)).ToList();
-        warnings.AddRange(PolicyAdvice.OfPlacement(policy, own, nodes));
         var jobs = new SortedDictionary<string, PolicyJob>(StringComparer.Ordinal);
         foreach (var vault in own)
         {
-            var writer = new PolicyJobWriter(policy, vault, own[0], checks, histories ?? ItemHistories.Empty);
+            var writer = new PolicyJobWriter(policy, vault, own[0], checks, histories ?? ItemHistories.Empty)
+            {
+                HasSeveralNodes = nodes.Count > 1,
+            };
             foreach (var (purpose, thing, text) in writer.Write(things))
                 Add(new Draft(policy, purpose, thing, vault.Name, text), schema, nodes, jobs, problems, warnings);
         }
@@ -105,12 +107,16 @@ public static class PolicyCompiler
                 Add(new Draft(policy, purpose, thing, vault.Name, text), schema, null, jobs, problems, warnings);
         }
 
-        problems.AddRange(
-            from job in jobs.Values
-            from problem in schema.CheckJob(job.Role)
-            select new PolicyProblem(JobFields.Of(policy, job.Vault, job.Purpose, problem.Path), problem.Message));
+        problems.AddRange(CheckValues(policy, jobs.Values, schema));
         return new(policy.Name, [.. problems.Distinct()], [.. warnings.Distinct()], things, [.. jobs.Values]);
     }
+
+    /// <summary>Finds the values for which a node would refuse the jobs.</summary>
+    internal static IEnumerable<PolicyProblem> CheckValues(
+        Policy policy, IEnumerable<PolicyJob> jobs, IDeclarationSchema schema) =>
+        from job in jobs
+        from problem in schema.CheckJob(job.Role)
+        select new PolicyProblem(JobFields.Of(policy, job.Vault, job.Purpose, problem.Path), problem.Message);
 
     private static void Add(Draft draft, IDeclarationSchema schema, IReadOnlyCollection<NodeName>? nodes, SortedDictionary<string, PolicyJob> jobs, List<PolicyProblem> problems, List<PolicyProblem> warnings)
     {

@@ -33,7 +33,11 @@ internal sealed class PolicyDesk(AgentLink agent, Documents documents, ClusterFo
     public ImmutableArray<Policy> All => documents.Find(Document, PolicyJson.Default.PoliciesRecord)?.Policies ?? [];
 
     /// <summary>Gets a value that is equal for as long as every policy compiles to the same jobs.</summary>
-    public object Inputs => (All, vaults.All, machines.Inventory(), Histories);
+    public (ImmutableArray<Policy>, ImmutableArray<VaultRecord>, PolicyInventory, ItemHistories) Inputs =>
+        (All, vaults.All, machines.Inventory(), Histories);
+
+    /// <summary>Gets what there is to protect.</summary>
+    public PolicyInventory Inventory => Edition.Inventory;
 
     /// <summary>The same as people read them: each with its revision.</summary>
     public static Policy Numbered(Policy policy) => policy with { Revision = Revisions.Of(policy, PolicyJson.Default.Policy) };

@@ -11,14 +11,10 @@ internal static class PolicyDiff
 {
     public static IReadOnlyList<FieldChange> Between(Policy before, Policy after)
     {
-        var (old, next) = (ValuesOf(before), ValuesOf(after));
         return
         [
-            .. from key in next.Keys.Union(old.Keys)
-            let was = old.GetValueOrDefault(key)
-            let now = next.GetValueOrDefault(key)
-            where was != now
-            select new FieldChange($"policies.{after.Name}{key}", Mask(was), Mask(now)),
+            .. from field in FieldChange.Between(ValuesOf(before), ValuesOf(after))
+            select new FieldChange($"policies.{after.Name}{field.Path}", Mask(field.Before), Mask(field.After)),
         ];
 
         static string? Mask(string? value) => value is null ? null : SecretText.Mask(value);
@@ -37,9 +33,12 @@ internal static class PolicyDiff
             YamlMappingNode map => map.Children.SelectMany(entry => Flatten($"{path}.{entry.Key}", entry.Value)),
             YamlSequenceNode list when list.All(item => item is YamlScalarNode) =>
             [
-                (path, $"[{string.Join(' ', list.Children)}]"),
+                (path, $"[{string.Join(' ', list.Select(Quote))}]"),
             ],
             YamlSequenceNode list => list.SelectMany((item, index) => Flatten($"{path}[{index}]", item)),
             _ => [(path, node.ToString())],
         };
+
+    private static string Quote(YamlNode item) =>
+        item.ToString() is var text && text.Any(char.IsWhiteSpace) ? $"\"{text}\"" : text;
 }

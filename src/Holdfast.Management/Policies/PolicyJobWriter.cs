@@ -20,6 +20,9 @@ internal sealed class PolicyJobWriter(
     private readonly PolicyCopyTarget? _copy = policy.CopyTo(vault.Name);
     private readonly PolicyRetention _retention = policy.RetentionIn(vault.Name);
 
+    /// <summary>Gets whether a job could run on a node that lacks the vault's directory.</summary>
+    public bool HasSeveralNodes { get; init; }
+
     /// <summary>Whether retention would keep a period of log. Counted rules keep single base backups.</summary>
     public static bool KeepsLog(PolicyRetention retention) =>
         retention.Keep.IsEmpty
@@ -109,11 +112,19 @@ internal sealed class PolicyJobWriter(
             .Add("programs", item.Server?.Programs)
             .Add(PolicyBoot.Keys(item.Class.CanBoot ? policy.Verification : new()));
 
-    // A policy's required nodes must reach its first vaults, but a directory for copies may be on any node.
     private JobText BeginAtVault(ProtectedThing item, string name, string run) =>
-        _copy is null || VaultPlace.IsOnServer(vault.Location) ? Begin(item, name, run).AddPlace(null, policy.Schedule)
-        : vault.Node is { } node ? Begin(item, name, run).Add("possible-owners", [node])
+        NodeOfDirectory(item) is { } node ? Begin(item, name, run).Add("possible-owners", [node])
+        : _copy is null || VaultPlace.IsOnServer(vault.Location)
+            ? Begin(item, name, run).AddPlace(null, policy.Schedule)
         : BeginAt(item, name, run);
+
+    // A policy's required nodes must reach its first vaults, but a directory for copies may be on any node.
+    // Each node may have its own vault under one path, so an item's own node comes before the vault's.
+    private string? NodeOfDirectory(ProtectedThing item) =>
+        vault.Node is null || VaultPlace.IsOnServer(vault.Location) ? null
+        : _copy is not null ? vault.Node
+        : HasSeveralNodes && policy.Schedule.Required.IsEmpty ? item.Node ?? vault.Node
+        : null;
 
     private JobText BeginAt(ProtectedThing item, string name, string run) =>
         Begin(item, name, run).AddPlace(item, policy.Schedule);

@@ -73,9 +73,11 @@ internal sealed class PolicyPlanner(
         var spools = SharedSpools
             .Find(policy, after)
             .ToLookup(one => SharedSpools.IsNew(one.Job, before), one => one.Problem);
+        var changed = preview.Jobs.Where(job => job.Action is "create" or "update").Select(job => job.Name);
+        var refused = PolicyCompiler.CheckValues(declared, policy.Jobs.IntersectBy(changed, job => job.Name), schema);
         return preview with
         {
-            Problems = [.. preview.Problems, .. spools[true]],
+            Problems = [.. preview.Problems, .. spools[true], .. refused.Distinct()],
             Warnings =
             [
                 .. preview.Warnings,

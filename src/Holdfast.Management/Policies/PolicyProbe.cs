@@ -12,14 +12,15 @@ using Holdfast.Management.Vaults;
 namespace Holdfast.Management.Policies;
 
 /// <summary>
-/// Asks the nodes whether a policy's paths are readable, its vaults answer and its binary logs can be replayed. The
-/// findings are warnings, because a policy may be applied before its data exists.
+/// Asks the nodes whether a policy's paths are readable, its vaults answer and its binary logs can be replayed, and how
+/// large its items are. The findings are warnings, because a policy may be applied before its data exists.
 /// </summary>
 internal sealed class PolicyProbe(
     AgentLink agent,
     PolicyDesk policies,
     VaultDesk vaults,
     ClusterFollower follower,
+    Capacity.CapacityWatch capacity,
     TimeProvider time
 )
 {
@@ -31,13 +32,34 @@ internal sealed class PolicyProbe(
         Policy policy,
         Person by,
         CancellationToken stop
-    ) =>
-        preview.Problems.IsEmpty
-            ? preview with
+    )
+    {
+        if (!preview.Problems.IsEmpty)
+            return preview;
+
+        var compiled = policies.Compile(policy);
+        var checking = RunAsync(policy, by, stop);
+        var sizes = await WithinLimitAsync(
+            [.. compiled.Things],
+            (item, limit) => MeasureAsync(item, compiled, by, limit),
+            stop
+        );
+        var free = capacity.Registered.ToDictionary(vault => vault.Name, vault => vault.FreeBytes);
+        return SizeEstimates.AddTo(
+            preview with
             {
-                Warnings = [.. await RunAsync(policy, by, stop), .. preview.Warnings],
-            }
-            : preview;
+                Warnings =
+                [
+                    .. await checking,
+                    .. sizes.Select(one => one.Problem).OfType<PolicyProblem>(),
+                    .. preview.Warnings,
+                ],
+            },
+            policy,
+            [.. compiled.Things.Zip(sizes.Select(one => one.Size))],
+            vault => free.GetValueOrDefault(vault)
+        );
+    }
 
     public async Task<ApplyResponse> AnnotateAsync(ApplyResponse plan, string yaml, Person by, CancellationToken stop)
     {
@@ -57,16 +79,57 @@ internal sealed class PolicyProbe(
     private async Task<IEnumerable<PolicyProblem>> RunAsync(Policy policy, Person by, CancellationToken stop)
     {
         var checks = ChecksOf(policy).Distinct().ToList();
-        var found = new IEnumerable<string>[checks.Count];
-        using var limit = new CancellationTokenSource(TimeLimit, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, stop);
-        var options = new ParallelOptions { MaxDegreeOfParallelism = MaxParallel, CancellationToken = stop };
-        await Parallel.ForAsync(0, checks.Count, options, async (index, _) =>
-            found[index] = await AskAsync(checks[index], by, either.Token)
-        );
+        var found = await WithinLimitAsync(checks, (check, limit) => AskAsync(check, by, limit), stop);
         return from pair in checks.Zip(found)
             from finding in pair.Second
             select new PolicyProblem(pair.First.Field, $"include {pair.First.Subject}, which {finding}");
+    }
+
+    /// <param name="ask">Must return its own answer when its token is cancelled.</param>
+    private async Task<TAnswer[]> WithinLimitAsync<TQuestion, TAnswer>(
+        List<TQuestion> questions,
+        Func<TQuestion, CancellationToken, Task<TAnswer>> ask,
+        CancellationToken stop
+    )
+    {
+        var answers = new TAnswer[questions.Count];
+        using var limit = new CancellationTokenSource(TimeLimit, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, stop);
+        var options = new ParallelOptions { MaxDegreeOfParallelism = MaxParallel, CancellationToken = stop };
+        await Parallel.ForAsync(0, questions.Count, options, async (index, _) =>
+            answers[index] = await ask(questions[index], either.Token)
+        );
+        return answers;
+    }
+
+    // The estimate names an item that was not measured, and the other checks say why its node did not answer.
+    private async Task<(SourceSize? Size, PolicyProblem? Problem)> MeasureAsync(
+        ProtectedThing item,
+        CompiledPolicy compiled,
+        Person by,
+        CancellationToken limit
+    )
+    {
+        var jobs = compiled.Jobs.Where(job => job.Purpose == "backup" && job.Thing == item.JobKey);
+        if (
+            jobs.SelectMany(job => NodesOf(job, item)).FirstOrDefault() is not { } node
+            || item.Class.SourceOf(item, policies.Inventory) is not { } source
+        )
+            return default;
+        try
+        {
+            var request = new LookRequest(LookKind.SourceSize) { Source = source };
+            var output = await agent.DownloadAsync(NodeVaultApi.Look.At(node), request, limit, by.Caller);
+            return (LookOutput.Read(ListingHelpers.MeasureSource, output), null);
+        }
+        catch (HoldfastException error) when (error.Code.StartsWith("pattern.", StringComparison.Ordinal))
+        {
+            return (null, new("things", $"include {item.Name}, whose backup would fail on {node}: {error.Message}"));
+        }
+        catch (Exception error) when (error is HoldfastException || limit.IsCancellationRequested)
+        {
+            return default;
+        }
     }
 
     private IEnumerable<Check> ChecksOf(Policy policy)

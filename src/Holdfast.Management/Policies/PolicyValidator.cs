@@ -141,7 +141,7 @@ public static partial class PolicyValidator
     {
         foreach (var (index, text) in texts.Index())
         {
-            if (string.IsNullOrWhiteSpace(text) || text.Any(char.IsControl)) wrong($"{field}[{index}]", "is empty or contains a control character.");
+            if (!ItemPlaces.IsLine(text)) wrong($"{field}[{index}]", "is empty or contains a control character.");
         }
     }
 

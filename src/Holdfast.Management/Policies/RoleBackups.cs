@@ -69,8 +69,8 @@ internal static class RoleBackups
 
     private static ProtectedThing? Combine(string role, List<ProtectedThing> disks, Action<string> warn)
     {
-        var exclusions = disks.Select(disk => new YamlBuilder().Add(disk.Exclusions).ToString()).Distinct();
-        if (exclusions.Count() > 1 || ExcludesOf(disks) is not { } excludes)
+        var keys = disks.ConvertAll(disk => disk.Exclusions?.Keys() ?? []);
+        if (!keys.TrueForAll(own => own.SequenceEqual(keys[0])) || ExcludesOf(disks) is not { } excludes)
         {
             warn(
                 $"have exclude patterns for the disks of role {role} that cannot be combined, so each disk is backed up "

@@ -68,6 +68,11 @@ internal static class VaultLines
                 ? all
                 : null,
             ExcludesIgnoringCase = snapshot.Facts.Coverage?.ExcludesIgnoringCase is [_, ..] patterns ? patterns : null,
+            SkippedPaths = snapshot.Facts.Coverage
+                is { Skipped: [_, ..] skipped }
+                    and ({ Markers.Count: > 0 } or { LargerThan: not null })
+                ? skipped
+                : null,
         };
 
     public static NodeLine ToLine(this FoundNode found, Snapshot? snapshot = null) =>

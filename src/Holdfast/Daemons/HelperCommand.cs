@@ -23,6 +23,7 @@ internal static class HelperCommand
             VaultListings.Handlers,
             VolumeListing.Handlers,
             Workers.Databases.ReplayRiskProbe.Handlers,
+            Workers.Jobs.SourceMeasurement.Handlers,
             RestorePreviews.Handlers,
             MaintenancePreviews.Handlers,
             Workers.Jobs.RetentionCalls.Handlers,

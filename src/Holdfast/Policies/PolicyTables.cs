@@ -87,6 +87,7 @@ internal static class PolicyTables
         }
 
         foreach (var match in preview.Fleet ?? []) report.Line($"  {Describe(match)}");
+        foreach (var sentence in preview.Size?.Summary ?? []) report.Line($"  {sentence}");
         if (preview.Jobs.Any() && preview.Jobs.All(job => job.Action == "create")) return; // The diff repeats them.
         foreach (var line in preview.Diff.Split('\n', StringSplitOptions.RemoveEmptyEntries)) report.Line($"    {line}");
     }

@@ -259,6 +259,23 @@ public sealed class RestorePointTests
         Assert.Equal(counts, _world["directory:/data/docs@a"].Protected);
     }
 
+    [Theory]
+    [InlineData("*.TMP", "/data/docs/cache", true)]
+    [InlineData("DOCS", "/data/other", false)]
+    [InlineData("*.TMP", "/data/docs", false)]
+    [InlineData("*.TMP", "/data", false)]
+    public void Patterns_that_ignore_case_and_marker_files_exclude_a_directory_too(
+        string pattern,
+        string skipped,
+        bool counts
+    )
+    {
+        _world.Job("docs", "a", Far, "run=backup", "paths=/data/docs");
+        _world.Snapshot(new() { ExcludesIgnoringCase = [pattern], SkippedPaths = [skipped] }, ["/data"], node: "a");
+
+        Assert.Equal(counts, _world["directory:/data/docs@a"].Protected);
+    }
+
     [Fact]
     public void A_machine_needs_all_its_volumes_and_the_cluster_its_own_manifest()
     {

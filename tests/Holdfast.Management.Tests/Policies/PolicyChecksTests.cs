@@ -12,15 +12,33 @@ public sealed class PolicyChecksTests
     private static readonly Policy Plain = Gold with { Verification = new(), Rto = null, Vaults = ["far"] };
 
     [Theory]
-    [InlineData(true)]
-    [InlineData(false, "a")]
-    public void A_directory_on_one_node_warns_of_prunes_that_may_run_elsewhere(bool warns, params string[] required)
+    [InlineData(null, "a")]
+    [InlineData("b", "b")]
+    [InlineData("a", "b", "b")]
+    public void A_directory_is_pruned_and_verified_on_a_node_that_has_it(
+        string? itemNode,
+        string expected,
+        params string[] required
+    )
     {
-        var policy = Gold with { Schedule = Gold.Schedule with { Required = [.. required] } };
+        var policy = Gold with
+        {
+            Things =
+            [
+                new()
+                {
+                    Kind = ThingKind.Tree,
+                    Name = "/srv/data",
+                    Node = itemNode,
+                },
+            ],
+            Schedule = Gold.Schedule with { Required = [.. required], Preferred = [] },
+        };
 
         var compiled = PolicyCompiler.Compile(policy, [Office with { Node = "a" }], PolicySamples.Inventory, Schema);
 
-        Assert.Equal(warns, compiled.Warnings.Any(warning => warning.Field == "schedule.required"));
+        var jobs = compiled.Jobs.Where(job => job.Purpose is "prune" or "proof");
+        Assert.Equal([expected, expected], jobs.Select(job => job.Role.PossibleOwners.Single().Value));
     }
 
     [Fact]

@@ -79,6 +79,32 @@ public sealed class ProtectionStatusTests(DevService dev)
     }
 
     [Fact]
+    public async Task A_preview_measures_the_items_and_names_a_pattern_that_matches_nothing()
+    {
+        await using var vault = await KnownVault.CreateAsync(dev, "watched");
+        var data = Directory.CreateDirectory(Path.Join(vault.Folder, "data")).FullName;
+        await File.WriteAllTextAsync(Path.Join(data, "file"), "content");
+        await File.WriteAllTextAsync(Path.Join(data, "file.tmp"), "excluded");
+        var file = Path.Join(vault.Folder, "policy.yaml");
+        await File.WriteAllTextAsync(
+            file,
+            $$"""
+            kind: Policy
+            name: watched
+            items: [{ directory: {{data}}, exclude: ["*.tmp", "*.tpm"] }]
+            vaults: [watched]
+            schedule: on-demand
+            """
+        );
+
+        var output = await dev.RunAsync(0, ["policy", "preview", "-f", file]);
+
+        Assert.Contains("The items have 7 B in 1 file.", output);
+        Assert.Contains("items[0].exclude has '*.tpm', which matches nothing now.", output);
+        Assert.DoesNotContain("*.tmp'", output);
+    }
+
+    [Fact]
     public async Task A_single_node_cluster_refuses_a_host_before_contacting_it()
     {
         Assert.True((await dev.Admin.GetAsync("cluster")).GetProperty("singleNode").GetBoolean());

@@ -60,6 +60,9 @@ public sealed record SnapshotLine(
 
     /// <summary>Gets its exclude patterns that ignore case; null if it has none.</summary>
     public IReadOnlyList<string>? ExcludesIgnoringCase { get; init; }
+
+    /// <summary>Gets the paths at or below which it lacks files; null unless it excludes by marker or size.</summary>
+    public IReadOnlyList<string>? SkippedPaths { get; init; }
 }
 
 /// <summary>A group of snapshots.</summary>

@@ -41,6 +41,8 @@ public static class ListingHelpers
 
     public static HelperCall<ServerAddress, string[]> FindReplayRisks =>
         new("find-replay-risks", ListingHelperJson.Default);
+
+    public static HelperCall<SourceQuery, SourceSize> MeasureSource => new("measure-source", ListingHelperJson.Default);
 }
 
 /// <param name="Snapshot">An ID, a prefix or <c>latest</c>; null for all, including those in the trash.</param>
@@ -115,4 +117,6 @@ public sealed record VolumeInventory(JsonElement Local, JsonElement Shared);
 [JsonSerializable(typeof(VolumeInventory))]
 [JsonSerializable(typeof(ServerAddress))]
 [JsonSerializable(typeof(string[]))]
+[JsonSerializable(typeof(SourceQuery))]
+[JsonSerializable(typeof(SourceSize))]
 public sealed partial class ListingHelperJson : JsonSerializerContext;

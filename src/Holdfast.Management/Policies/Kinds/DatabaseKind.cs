@@ -1,4 +1,5 @@
 using Holdfast.Contracts.Databases;
+using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Contracts.Policies;
 using Holdfast.Management.Coverage;
 using Holdfast.Management.Repository.Rows;
@@ -109,6 +110,9 @@ internal sealed class DatabaseKind : ItemKind
         };
 
     internal override IEnumerable<string> ProbedPaths(ProtectedThing item) => item.Server is { } at ? [at.Data] : [];
+
+    internal override SourceQuery? SourceOf(ProtectedThing item, PolicyInventory inventory) =>
+        item.Server is { } at ? new([$"{at.Data}/"]) : null;
 
     internal override JobText Backup(JobText job, Policy policy, ProtectedThing item) =>
         job.Add(policy.Schedule)

@@ -1,3 +1,4 @@
+using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Contracts.Policies;
 
 namespace Holdfast.Management.Policies.Kinds;
@@ -64,6 +65,9 @@ internal sealed class ImageKind : ItemKind
         : OfDevice;
 
     internal override IEnumerable<string> ProbedPaths(ProtectedThing item) => item.Paths;
+
+    internal override SourceQuery? SourceOf(ProtectedThing item, PolicyInventory inventory) =>
+        new(item.Paths, IsImage: true);
 
     internal override JobText Backup(JobText job, Policy policy, ProtectedThing item) =>
         job.Add(policy.Schedule)

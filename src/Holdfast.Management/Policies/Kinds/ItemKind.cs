@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Contracts.Policies;
 using Holdfast.Management.Coverage;
 using Holdfast.Management.Repository.Rows;
@@ -97,6 +98,10 @@ public abstract class ItemKind
 
     /// <summary>Returns the paths that a preview asks the node about.</summary>
     internal virtual IEnumerable<string> ProbedPaths(ProtectedThing item) => [];
+
+    /// <summary>Returns what a preview measures to estimate the item's size; null if that cannot be measured.</summary>
+    internal virtual SourceQuery? SourceOf(ProtectedThing item, PolicyInventory inventory) =>
+        ReadsFiles ? new(item.Paths, item.Exclude, item.Exclusions, StaysOnOneFileSystem) : null;
 
     /// <summary>Adds its own keys to a backup job that has its vault and its place.</summary>
     internal virtual JobText Backup(JobText job, Policy policy, ProtectedThing item) =>

@@ -30,6 +30,19 @@ internal static class ItemPlaces
         where HasFileSystem(known, item)
         select known;
 
+    /// <summary>The first mount point of each volume of a node.</summary>
+    public static IEnumerable<string> MountsOf(
+        string node,
+        PolicyInventory inventory,
+        Func<InventoryThing, bool>? isWanted = null
+    ) =>
+        inventory
+            .Things.Where(known => known is { Kind: ThingKind.Volume, Mounts.IsEmpty: false })
+            .Where(known => known.Node == node && isWanted?.Invoke(known) != false)
+            .Select(volume => volume.Mounts[0])
+            .Distinct()
+            .Order(StringComparer.Ordinal);
+
     public static bool HasFileSystem(InventoryThing known, PolicyThing item) =>
         item.FileSystems.IsEmpty || (known.FileSystem is { } type && item.FileSystems.Contains(type));
 

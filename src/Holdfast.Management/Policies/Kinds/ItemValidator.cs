@@ -31,7 +31,7 @@ internal static class ItemValidator
         var keys = (exclusions?.Keys() ?? []).ToDictionary();
         foreach (var (key, value) in keys)
         {
-            if (value.Items?.Any(text => string.IsNullOrWhiteSpace(text) || text.Any(char.IsControl)) == true)
+            if (value.Items?.All(ItemPlaces.IsLine) == false)
             {
                 report(key, "has an entry that is empty or contains a control character.");
                 return;

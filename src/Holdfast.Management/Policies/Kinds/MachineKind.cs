@@ -1,3 +1,4 @@
+using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Contracts.Policies;
 using Holdfast.Management.Coverage;
 using Holdfast.Management.Repository.Rows;
@@ -44,6 +45,9 @@ internal sealed class MachineKind : ItemKind
         from node in ItemPlaces.NodesLike(item.Name, inventory)
         where node.RunsJobs || !Pattern.IsPattern(item.Name)
         select Create(node.Name, node.Name, null, ["/"], item.Exclude);
+
+    internal override SourceQuery? SourceOf(ProtectedThing item, PolicyInventory inventory) =>
+        base.SourceOf(item with { Paths = [.. ItemPlaces.MountsOf(item.Name, inventory).Union(["/"])] }, inventory);
 
     internal override DataItem DataOf(ProtectedThing item, ClusterTopology topology) =>
         base.DataOf(item with { Paths = [.. topology.LocalMountsOf(item.Name)] }, topology);

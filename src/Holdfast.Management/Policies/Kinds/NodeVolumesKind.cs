@@ -32,14 +32,7 @@ internal sealed class NodeVolumesKind : ItemKind
             select Create(node.Name, node.Name, null, paths, [.. ItemPlaces.Excludes(item, paths).Union(shared)]);
 
         ImmutableArray<string> MountsOf(string node) =>
-            [
-                .. inventory
-                    .Things.Where(known => known is { Kind: ThingKind.Volume, Mounts.IsEmpty: false })
-                    .Where(known => known.Node == node && ItemPlaces.HasFileSystem(known, item))
-                    .Select(volume => volume.Mounts[0])
-                    .Distinct()
-                    .Order(StringComparer.Ordinal),
-            ];
+            [.. ItemPlaces.MountsOf(node, inventory, known => ItemPlaces.HasFileSystem(known, item))];
     }
 
     internal override ItemForm FormOf(ProtectedThing item, Policy policy, PolicyInventory inventory) =>

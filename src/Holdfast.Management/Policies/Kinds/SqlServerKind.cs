@@ -1,3 +1,4 @@
+using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Policies;
 
@@ -24,6 +25,9 @@ internal sealed class SqlServerKind : DirectoryKind
         ItemForm.InFleet("SQL Server on a fleet machine").Without(Stage.RecoveryInPlace, RunScript);
 
     internal override ItemKeys Keys => base.Keys | ItemKeys.SqlServer;
+
+    // Its directory is empty until SQL Server has written a backup there.
+    internal override SourceQuery? SourceOf(ProtectedThing item, PolicyInventory inventory) => null;
 
     internal override bool Matches(PolicyThing item) => base.Matches(item) && item.SqlServer is not null;
 

@@ -52,6 +52,10 @@ public sealed record CatalogFacts
 
     public IReadOnlyList<string>? ExcludesIgnoringCase { get; init; }
 
+    /// <inheritdoc cref="SnapshotLine.SkippedPaths"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? SkippedPaths { get; init; }
+
     /// <inheritdoc cref="SnapshotLine.PathConsistency"/>
     public IReadOnlyDictionary<string, string>? PathConsistency { get; init; }
 
@@ -87,6 +91,7 @@ public sealed record CatalogFacts
                 Volumes = line.Volumes,
                 Excludes = line.Excludes ?? [],
                 ExcludesIgnoringCase = line.ExcludesIgnoringCase,
+                SkippedPaths = line.SkippedPaths,
                 PathConsistency = line.PathConsistency,
                 Devices = line.Devices,
                 FileSystems = line.FileSystems,

@@ -154,6 +154,7 @@ function Preview({ of, labelOf }: { of: PreviewState; labelOf: (field: string) =
       <Stack gap="sm" aria-live="polite">
         <ProblemNote error={error} />
         <PolicyNotes of={answer} labelOf={labelOf} />
+        {answer?.size && <Text size="sm">{answer.size.summary.join(' ')}</Text>}
         <AbandonedHistories reports={answer?.retention} />
         {answer && answer.jobs.length > 0 && (
           <div className="panel">

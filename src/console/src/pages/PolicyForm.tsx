@@ -25,6 +25,7 @@ import { useCluster } from '../parts/useCluster';
 import { optionsInWords, withDefaultName, withDefaults } from './policyDefaults';
 import { changed, problemOfField, withBoot, withoutThing, withThing } from './policyDraft';
 import { PolicyCopyFields } from './PolicyCopyFields';
+import { PolicyExclusionFields } from './PolicyExclusionFields';
 import { PolicyHookFields } from './PolicyHookFields';
 import { DatabaseServerFields, PolicyItemName } from './PolicyItemName';
 import { hasFiles, takesNode, takesRole, withKind } from './policyKinds';
@@ -169,7 +170,7 @@ export function PolicyForm({ policy, onChange, problems, fixedName, isFirst, rea
           })}
           <MultiSelect
             label="Allowed nodes"
-            description="For jobs that are not bound to the node of an item, such as pruning."
+            description="For jobs that are not bound to the node of an item."
             placeholder={listOf(schedule.required).length > 0 ? undefined : 'any'}
             searchable
             data={members}
@@ -414,14 +415,7 @@ function ThingFields({ at, expanded, isMinimal, thing, user, problem, onChange, 
         </Grid.Col>
       </Grid>
       {thing.kind === 'database' && <DatabaseServerFields thing={thing} user={user} onChange={onChange} />}
-      {expanded && hasFiles(thing.kind) && (
-        <TagsInput
-          label="Exclude"
-          placeholder={thing.exclude?.length ? undefined : '*.tmp'}
-          value={thing.exclude ?? []}
-          onChange={(value) => onChange({ ...thing, exclude: value })}
-        />
-      )}
+      {expanded && hasFiles(thing.kind) && <PolicyExclusionFields thing={thing} onChange={onChange} />}
       {((expanded && hasFiles(thing.kind)) || thing.allowEmpty) && (
         <Switch
           label="Allow empty"
