@@ -56,7 +56,7 @@ internal sealed class CoverageRecorder(SourceFilter filter)
     public void Saved(OpenDirectory directory, Node node)
     {
         foreach (var tally in TalliesOf(directory, node.Name))
-            tally.Add(node);
+            tally.Add(node, filter);
         foreach (var account in AclAccounts.In(node))
             _inAcls.TryAdd(account, true);
     }

@@ -21,7 +21,11 @@ public sealed class SourceAudit
     private SourceAudit(CoverageRecorder coverage, SourceHistory history, BackupResult result) =>
         (_coverage, _history, _result) = (coverage, history, result);
 
-    private bool SavedNoData => _result.Counts.ProcessedBytes == 0;
+    private bool SavedNoData =>
+        _result.Counts.ProcessedBytes == 0
+        || (
+            _coverage.Filter.IfPresent.Count > 0 && _coverage.Sources.TrueForAll(one => one.Level != ContentLevel.Data)
+        );
 
     /// <summary>Examines the sources. Only a source without data costs any I/O.</summary>
     /// <param name="earlier">The earlier snapshots of the same host, oldest first.</param>
@@ -37,7 +41,7 @@ public sealed class SourceAudit
         if (result.Coverage is not { } coverage)
             return [];
 
-        var audit = new SourceAudit(coverage, new(vault, earlier), result);
+        var audit = new SourceAudit(coverage, new(vault, earlier, coverage.Filter), result);
         List<SourceFinding> findings = [.. result.Databases.Select(one => one.ToFinding()).OfType<SourceFinding>()];
         string[] reported = [.. findings.Select(finding => finding.Path)];
         foreach (var source in coverage.Sources.Where(source => source.Level != ContentLevel.Data))

@@ -9,7 +9,7 @@ namespace Holdfast.Protection.Coverage;
 
 /// <summary>Looks up what a source held in the last snapshot that did not miss it.</summary>
 /// <param name="snapshots">The earlier snapshots of the same host, oldest first.</param>
-internal sealed class SourceHistory(IBlobSource vault, IEnumerable<Snapshot> snapshots)
+internal sealed class SourceHistory(IBlobSource vault, IEnumerable<Snapshot> snapshots, SourceFilter filter)
 {
     private Dictionary<string, SourceRoots>? _baselines;
 
@@ -36,14 +36,14 @@ internal sealed class SourceHistory(IBlobSource vault, IEnumerable<Snapshot> sna
 
     private async Task<ContentLevel> LevelOfAsync(Node node, CancellationToken cancellationToken)
     {
-        var level = SourceTally.LevelOf(node);
+        var level = SourceTally.LevelOf(node, filter);
         if (node.Subtree is not { } tree)
             return level;
 
         await foreach (var found in TreePath.WalkAsync(vault, tree, "", recursive: true, cancellationToken))
         {
-            if (SourceTally.LevelOf(found.Node) > level)
-                level = SourceTally.LevelOf(found.Node);
+            if (SourceTally.LevelOf(found.Node, filter) > level)
+                level = SourceTally.LevelOf(found.Node, filter);
             if (level == ContentLevel.Data)
                 break;
         }

@@ -1,3 +1,4 @@
+using Holdfast.Protection.Patterns;
 using Holdfast.Vault.Trees;
 
 namespace Holdfast.Protection.Coverage;
@@ -8,7 +9,7 @@ internal enum ContentLevel
     /// <summary>Nothing, or only directories.</summary>
     None,
 
-    /// <summary>Only empty files, symlinks and special files.</summary>
+    /// <summary>Only empty files, marker files, symlinks and special files.</summary>
     NamesOnly,
 
     /// <summary>At least one byte of file content.</summary>
@@ -39,20 +40,22 @@ internal sealed class SourceTally(string path, string location)
         : _hasNames ? ContentLevel.NamesOnly
         : ContentLevel.None;
 
-    public static ContentLevel LevelOf(Node node) =>
+    /// <remarks>A marker file is saved in place of its directory's data, so it must not pass for that data.</remarks>
+    public static ContentLevel LevelOf(Node node, SourceFilter filter) =>
         node switch
         {
             { Type: NodeType.Directory } => ContentLevel.None,
-            { Type: NodeType.File, Size: > 0 } => ContentLevel.Data,
+            { Type: NodeType.File, Size: > 0 } when !filter.IfPresent.Any(tag => tag.FileName == node.Name) =>
+                ContentLevel.Data,
             _ => ContentLevel.NamesOnly,
         };
 
-    public void Add(Node node)
+    public void Add(Node node, SourceFilter filter)
     {
         if (_hasData)
             return;
 
-        var level = LevelOf(node);
+        var level = LevelOf(node, filter);
         if (level == ContentLevel.Data)
             _hasData = true;
         else if (level == ContentLevel.NamesOnly)

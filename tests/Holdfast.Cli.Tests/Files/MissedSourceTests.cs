@@ -3,6 +3,7 @@ namespace Holdfast.Cli.Tests.Files;
 [Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class MissedSourceTests : FileCommandTest
 {
+    private const string CacheTag = "Signature: 8a477f597d28d172789f06886806bc55";
     private const string Missed = "backup.source-empty";
 
     [Theory]
@@ -72,6 +73,34 @@ public sealed class MissedSourceTests : FileCommandTest
 
         await FailsAsync(Missed, "backup", Data, option, value, "--dry-run");
         await FailsAsync(Missed, "backup", Data, option, value);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task The_content_of_a_marker_file_does_not_pass_for_the_data_that_it_excludes(bool hadData)
+    {
+        if (hadData)
+            await SucceedsAsync("backup", Data, "--exclude-caches");
+
+        Scratch.Write("data/CACHEDIR.TAG", CacheTag);
+
+        await FailsAsync(Missed, "backup", Data, "--exclude-caches");
+    }
+
+    [Fact]
+    public async Task A_marked_source_among_others_fails_only_if_its_data_was_saved_before()
+    {
+        Scratch.Write("cache/CACHEDIR.TAG", CacheTag);
+        Scratch.Write("cache/b", "two");
+        Scratch.Write("other/c", "three");
+        string[] backup = ["backup", Data, Scratch["cache"], Scratch["other"], "--exclude-caches"];
+
+        await SucceedsAsync(backup);
+        await SucceedsAsync(backup);
+
+        Scratch.Write("data/CACHEDIR.TAG", CacheTag);
+        await FailsAsync(Missed, backup);
     }
 
     [Fact]
