@@ -25,9 +25,9 @@ internal sealed class ClosingCommands(
             ? Run(check)
             : new($"holdfast vault check --vault {Quote(vault.Name)}");
 
-    public static Remedy Verify(DataItem item, string vault, TestRestore failed) =>
+    public static Remedy Verify(string vault, TestRestore failed) =>
         failed.Job is { } job ? Run(job)
-        : !failed.IsManual ? new($"holdfast coverage accept {Quote(item.Id)} --reason 'Its verification job is gone'")
+        : !failed.IsManual ? new($"holdfast vault check --read-data --vault {Quote(vault)}")
         : failed.Content.Facts.DatabaseBackup is not null
             ? new($"holdfast database verify {Quote(failed.Content.Host)} --vault {Quote(vault)}")
         : new($"holdfast vm verify latest --host {Quote(failed.Content.Host)} --vault {Quote(vault)}");

@@ -52,7 +52,7 @@ internal sealed partial class CoverageRules
         );
         _walJobs = input.Jobs.Where(job => job.LogOf is not null).ToLookup(job => (job.Vault, job.LogOf));
         _testJobs = input
-            .Jobs.Where(job => job.Options is ProofJob)
+            .Jobs.Where(job => job.Options is ProofJob { Snapshot: null })
             .ToLookup(job => (job.Vault, ((ProofJob)job.Options).Host));
         (_rpos, _losses) = (new(input), new(input));
         _checkJobs = input.Jobs.Where(job => job.Options is CheckJob).ToLookup(job => job.Vault);
@@ -246,7 +246,7 @@ internal sealed partial class CoverageRules
         var gaps = GapsOf(result, item, sources)
             .Select(gap => (gap.Kind, gap.Reason, Remedy: _commands.For(gap.Kind, item, data, working)))
             .Concat(result.Copies.Count == 0 ? [] : FailedChecks(sources).Take(1))
-            .Concat(result.Copies.Count == 0 ? [] : FailedTests(item, tests).Take(1))
+            .Concat(result.Copies.Count == 0 ? [] : FailedTests(tests).Take(1))
             .Concat(SuspectChanges(sources, jobs).Take(1))
             .Concat(_losses.Of(hosts).UnionBy(RecoveryGaps(sources, jobs), gap => gap.Kind));
         return result with
@@ -298,7 +298,6 @@ internal sealed partial class CoverageRules
         );
 
     private static IEnumerable<(string Kind, string Reason, ClosingCommands.Remedy Remedy)> FailedTests(
-        DataItem item,
         List<(VaultState Vault, TestRestore Test)> tests
     ) =>
         from one in tests
@@ -308,8 +307,11 @@ internal sealed partial class CoverageRules
         select (
             CoverageGap.VerificationFailed,
             $"Its test restore from vault {vault.Key} failed at {Words.Time(test.Result.At)}. "
-                + "Fix the cause, back up, and verify again.",
-            ClosingCommands.Verify(item, vault.Key, test)
+                + "Fix the cause, back up, and verify again."
+                + (
+                    test is { Job: null, IsManual: false } ? " To verify, select Test on the newest restore point." : ""
+                ),
+            ClosingCommands.Verify(vault.Key, test)
         );
 
     private IEnumerable<(string Kind, string Reason)> GapsOf(CoverageItem result, DataItem item, List<Source> sources)

@@ -18,11 +18,24 @@ internal sealed record TestRestore(
     public bool HasFailed => Result.State == "failed";
 
     /// <summary>
-    /// The last test of the newest tested snapshot. A manual failure stands until the same command passes, because a
-    /// job may test less: it need not boot an image.
+    /// The newest failure that no later test of that snapshot or a newer one has passed; otherwise the test of the
+    /// newest snapshot. A manual failure stands until the same command passes, because a job may test less: it need
+    /// not boot an image.
     /// </summary>
-    public static TestRestore? Deciding(IEnumerable<TestRestore> tests) =>
-        tests.MaxBy(test => (test.IsManual, test.SnapshotTime, test.Result.At));
+    public static TestRestore? Deciding(IEnumerable<TestRestore> tests)
+    {
+        var ordered = tests.OrderByDescending(test => (test.IsManual, test.SnapshotTime, test.Result.At)).ToList();
+        var passed = DateTimeOffset.MinValue;
+        foreach (var test in ordered)
+        {
+            if (test.HasFailed && test.Result.At > passed)
+                return test;
+            if (!test.HasFailed && test.Result.At > passed)
+                passed = test.Result.At;
+        }
+
+        return ordered.FirstOrDefault();
+    }
 
     /// <param name="snapshots">The snapshots of one series.</param>
     /// <param name="jobs">The verification jobs that may select it.</param>

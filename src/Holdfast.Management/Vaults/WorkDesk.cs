@@ -26,6 +26,9 @@ internal sealed class WorkDesk(VaultDesk vaults, JobDesk jobs)
     public Task<VaultWorkAnswer> VerifyAsync(string name, VerifyRequest request, Person by, CancellationToken stop)
     {
         var id = Ids([request.Snapshot ?? ""])[0];
+        if (request.Scratch?.StartsWith('/') != true)
+            throw new HoldfastException(
+                ErrorKind.Invalid, "request.invalid", "scratch: must be an absolute path.", "Nothing was changed.");
         var job = new ProofJob(VaultOf(name), request.Scratch, null, null, [], null) { Snapshot = id };
         return BeginAsync(name, "verify", request.Node, job, by, stop);
     }

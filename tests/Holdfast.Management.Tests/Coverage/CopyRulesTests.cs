@@ -120,6 +120,18 @@ public sealed class CopyRulesTests
     }
 
     [Fact]
+    public void A_failed_test_of_an_older_point_outweighs_earlier_passes_and_its_job_is_not_the_remedy()
+    {
+        _world.Job("once", "a", Far, "run=proof", "snapshot=ab12", "scratch=/tmp");
+        _world.Snapshot(hoursAgo: 5, proof: new("failed", Now.AddHours(-1)));
+        _world.Snapshot(hoursAgo: 3, proof: new("completed", Now.AddHours(-2)));
+        Assert.True(_world[Disk].Gaps is [{ Kind: VerificationFailed, Job: null }]);
+
+        _world.Snapshot(hoursAgo: 2, proof: new("completed", Now));
+        Assert.Empty(_world.GapsOf(Disk));
+    }
+
+    [Fact]
     public void A_manual_test_restore_that_failed_is_a_gap()
     {
         var failed = new Dictionary<string, DateTimeOffset> { [_world.Snapshot()] = Now };

@@ -327,6 +327,18 @@ public sealed class VaultWorkerTests(WorkerFolder folder) : IClassFixture<Worker
     }
 
     [Fact]
+    public async Task A_test_of_one_snapshot_needs_an_existing_scratch_directory()
+    {
+        var scratch = folder.In("mistyped");
+        var keys = folder.Properties(("scratch", PropertyValue.Of(scratch)), ("snapshot", PropertyValue.Of("ab")));
+
+        var result = await RunAsync("proof", new JobOfTest("once", keys).Begin("a", 1).Assignment);
+
+        Assert.Contains("[proof.bad-scratch]", result.Reason, StringComparison.Ordinal);
+        Assert.False(Path.Exists(scratch));
+    }
+
+    [Fact]
     public async Task A_proof_of_a_snapshot_that_lost_a_pack_fails_and_says_so()
     {
         await using var own = new OwnVault();

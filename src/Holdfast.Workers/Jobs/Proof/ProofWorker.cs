@@ -28,6 +28,14 @@ internal sealed class ProofWorker(TimeProvider time) : Worker<ProofJob>(ProofJob
         CancellationToken stop
     )
     {
+        // A scheduled job creates its directory. For a single test, a missing one is more likely a typing error.
+        if (File.Exists(job.Scratch) || (job.Snapshot is not null && !Directory.Exists(job.Scratch)))
+            throw new HoldfastException(
+                ErrorKind.Invalid,
+                "proof.bad-scratch",
+                $"The scratch directory {job.Scratch} is not a directory on this node.",
+                "Create it, or choose another."
+            );
         var scratch = Path.Combine(job.Scratch, $"holdfast-proof-{assignment.Job}");
         await using var opened = await WorkerVault.OpenAsync(
             job.Vault,
