@@ -19,6 +19,13 @@ internal static partial class WordedSchedule
         return days is null || hour > 23 || minute > 59 ? null : $"{minute} {hour} {days}";
     }
 
+    /// <summary>Why text in the form of such a schedule is none; null for text of another form.</summary>
+    public static string? FindProblem(string text) =>
+        Words().IsMatch(text) && ToCron(text) is null
+            ? $"'{text}' is not a schedule. Use daily, weekdays, a day such as Mondays, or monthly on day 1 to "
+                + $"{LastDayOfEveryMonth}, and a time up to 23:59."
+            : null;
+
     private static int Number(Group digits) => int.Parse(digits.ValueSpan, CultureInfo.InvariantCulture);
 
     private static string? Monthly(int day) => day is >= 1 and <= LastDayOfEveryMonth ? $"{day} * *" : null;

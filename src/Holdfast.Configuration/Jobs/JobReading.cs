@@ -63,7 +63,8 @@ public static class JobReading
         }
         catch (FormatException exception)
         {
-            wrong.Add(("schedule", $"{exception.Message}. A schedule is a cron expression, 'daily at 03:30', "
+            wrong.Add(("schedule", WordedSchedule.FindProblem(text)
+                ?? $"{exception.Message}. A schedule is a cron expression, 'daily at 03:30', "
                 + "'every 6h', 'every 6h from end', 'continuous' or on-demand."));
             return new JobSchedule.OnDemand();
         }

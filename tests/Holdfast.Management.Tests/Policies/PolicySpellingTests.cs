@@ -50,6 +50,17 @@ public sealed class PolicySpellingTests
     public void A_schedule_may_be_written_as_the_console_shows_it(string words, string stored) =>
         Assert.Equal(stored, new PolicySchedule { When = words }.When);
 
+    [Theory]
+    [InlineData("Daily at 24:00")]
+    [InlineData("Weekends at 02:00")]
+    [InlineData("Monthly on day 31 at 04:00")]
+    public void Wrong_words_are_not_reported_as_a_cron_expression(string words)
+    {
+        var policy = PolicySamples.Gold with { Schedule = new() { When = words } };
+
+        Assert.Contains("Use daily, weekdays", Assert.Single(PolicySamples.Compile(policy).Problems).Message);
+    }
+
     [Fact]
     public void A_mistake_in_the_schedule_is_reported_with_its_YAML_key() =>
         Assert.StartsWith("schedule.pre-command", PolicyText.AsWritten(new("schedule.preCommand", "is wrong.")));
