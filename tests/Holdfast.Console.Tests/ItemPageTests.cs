@@ -109,7 +109,7 @@ public sealed class ItemPageTests(Browser browser) : IAsyncLifetime
         await Expect(Points).ToHaveCountAsync(2);
 
         await Points.Last.GetByText("Test", new() { Exact = true }).ClickAsync();
-        await Window.Control(AriaRole.Textbox, "Scratch directory").FillAsync(_site.Vault.Folder);
+        await Window.Page.GetByRole(AriaRole.Dialog).GetByLabel("Scratch directory").FillAsync(_site.Vault.Folder);
         await Window.CheckLayoutAsync("item-test");
         await Window.PressAsync("Start test");
 

@@ -100,7 +100,8 @@ public sealed class PolicyPageTests(Browser browser) : IAsyncLifetime
                 await Window.Page.GetByRole(AriaRole.Textbox, new() { Name = field }).FillAsync(text);
             await Window.Page.Locator("h1").ClickAsync();
 
-            // The button is enabled only once the preview of this very draft has arrived without a problem.
+            // Once the preview of this very draft has arrived, the button is enabled only if it has no problem.
+            await Expect(Window.Page.GetByLabel("Loading preview")).ToHaveCountAsync(0);
             await Expect(Window.Control(AriaRole.Button, "Apply"), $"The defaults of {kind}").ToBeEnabledAsync();
 
             // One node without a spare disk has no shared volume to compile jobs for.
@@ -155,8 +156,14 @@ public sealed class PolicyPageTests(Browser browser) : IAsyncLifetime
         await Window.Page.Keyboard.PressAsync("Enter");
 
         await Expect(preview).ToContainTextAsync("in 1 file.");
-        await Expect(preview).ToContainTextAsync("Patterns that ignore case of item 1 has '*.iso', which matches");
+        await Expect(preview).ToContainTextAsync("Case-insensitive pattern of item 1 '*.iso' matches nothing");
         await Window.CheckPageAsync("policy-exclusions");
+
+        // The click itself adds this entry, by taking the focus from its field.
+        await Window.Control(AriaRole.Textbox, "Marker files").FillAsync(".nobackup");
+        await Window.PressAsync("Apply");
+        await Window.HeadingAsync("daily");
+        Assert.Contains(".nobackup", (await _site.Service.Admin.GetAsync("policies/daily")).GetRawText());
         Assert.Empty(Window.Faults);
     }
 

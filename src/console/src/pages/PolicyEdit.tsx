@@ -65,7 +65,7 @@ function Editor({ name, start, back }: { name: string | null; start: Policy; bac
   const wrong = (preview.answer?.problems.length ?? 0) > 0;
   const [yamlPending, setYamlPending] = useState(false);
   const misnamed = name === null ? null : identityProblem(policy, start);
-  const blocked = !policy.name || wrong || misnamed !== null || yamlPending || preview.busy || preview.error !== null;
+  const blocked = !policy.name || wrong || misnamed !== null || yamlPending || preview.error !== null;
   const losses = preview.answer?.retention?.filter(isLoss) ?? [];
   const [asking, setAsking] = useState<{ backUp: boolean } | null>(null);
   const leave = (to = back) => { clear(); go(to); };
@@ -76,7 +76,17 @@ function Editor({ name, start, back }: { name: string | null; start: Policy; bac
     if (backUp && executed(answer)) await startBackups(policy.name);
     leave();
   };
-  const submit = (backUp: boolean) => (losses.length > 0 ? setAsking({ backUp }) : save(backUp).catch(() => undefined));
+  // Leaving a field can change the policy, so a click waits for the preview of what it would apply.
+  const [clicked, setClicked] = useState<{ backUp: boolean } | null>(null);
+  const submit = (backUp: boolean) => setClicked({ backUp });
+  useEffect(() => {
+    if (!clicked || preview.busy) return;
+    setClicked(null);
+    if (blocked) return;
+    if (losses.length > 0) setAsking(clicked);
+    else save(clicked.backUp).catch(() => undefined);
+  });
+  const buttonState = { disabled: blocked, loading: apply.isPending || clicked !== null };
   return (
     <PageFrame title={titleOf(name)} trail={trailOf(name)}
       lead={drafted ? 'This draft has not been applied.' : undefined}
@@ -106,8 +116,11 @@ function Editor({ name, start, back }: { name: string | null; start: Policy; bac
           <ProblemNote error={apply.error} labelOf={labelOf} />
           <Group justify="flex-end" gap="xs">
             <Button variant="subtle" color="gray" onClick={() => leave()}>Discard</Button>
-            <Button variant={name || !policy.things?.length ? 'filled' : 'default'} disabled={blocked} loading={apply.isPending} onClick={() => void submit(false)}>Apply</Button>
-            {!name && !policy.suspended && !!policy.things?.length && <Button disabled={blocked} loading={apply.isPending} onClick={() => void submit(true)}>Apply and back up now</Button>}
+            <Button variant={name || !policy.things?.length ? 'filled' : 'default'} {...buttonState}
+              onClick={() => submit(false)}>Apply</Button>
+            {!name && !policy.suspended && !!policy.things?.length && (
+              <Button {...buttonState} onClick={() => submit(true)}>Apply and back up now</Button>
+            )}
           </Group>
         </>
       )}
