@@ -37,6 +37,7 @@ internal static class LargeSite
         )
             await cluster.ApplyAsync(host, string.Join("\n---\n", batch));
 
+        await cluster.ApplyAsync(host, Policy());
         await UntilAsync(
             "cluster",
             $"body.roles.filter(one => /^role-/.test(one.name) && one.state === 'online').length === {roles}"
@@ -59,6 +60,10 @@ internal static class LargeSite
     private static string Role(int number) =>
         $"roles:\n  role-{number}:\n    resources:\n"
         + "      main: { type: process, command: [sleep, infinity], user: nobody }";
+
+    private static string Policy() =>
+        "kind: Policy\nname: bench\nuser: root\nvaults: [bench]\nschedule: on-demand\nitems:\n"
+        + string.Concat(Enumerable.Range(1, 20).Select(number => $"  - directory: /items/{number}\n"));
 
     private static string Job(int number) =>
         $"kind: Job\nname: job-{number}\nrun: backup\nschedule: on-demand\n"

@@ -61,6 +61,7 @@ internal static class PageTimes
         "/nodes/a",
         "/vaults/bench",
         "/items?id=directory:/items/1",
+        "/policies/bench",
     ];
 
     private static readonly (string Name, string Link)[] RestoreSteps =
