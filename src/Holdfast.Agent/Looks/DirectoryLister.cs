@@ -31,7 +31,11 @@ internal static class DirectoryLister
         // The trailing slash follows a link and refuses a file.
         string[] entries = [path + "/", "-mindepth", "1", "-maxdepth", "1"];
         string[] arguments = [.. entries, "-type", "d", "-printf", @"%f\0"];
-        var spec = new ProcessSpec("find", arguments) { WorkingDirectory = "/", User = UserOf(user) };
+        var spec = new ProcessSpec("find", arguments)
+        {
+            WorkingDirectory = "/",
+            User = AccountOf(user) is { } account ? ProcessUser.Of(account) : null,
+        };
         spec = spec with { Environment = new Dictionary<string, string?> { ["LC_ALL"] = "C" } };
         var buffer = new byte[(DirectoryListing.Limit + 1) * MaxNameBytes];
         var length = 0;
@@ -84,10 +88,12 @@ internal static class DirectoryLister
         : cause == Marshal.GetPInvokeErrorMessage(Errno.NotAFolder) ? Errno.NotAFolder
         : null;
 
-    private static ProcessUser? UserOf(string? name) =>
+    /// <summary>Returns the account to act as; null for the agent's own.</summary>
+    /// <exception cref="HoldfastException">Code <c>directory.invalid</c>.</exception>
+    public static Account? AccountOf(string? name) =>
         name is null || name == Environment.UserName ? null
         : Account.Find(name) is not { } account ? throw Invalid($"user: there is no account '{name}' on this machine.")
-        : Environment.IsPrivilegedProcess ? ProcessUser.Of(account)
+        : Environment.IsPrivilegedProcess ? account
         : throw Invalid($"user: the agent is not root and cannot act as '{name}'.");
 
     private static HoldfastException Invalid(string message) =>

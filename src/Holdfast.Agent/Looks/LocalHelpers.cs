@@ -2,6 +2,7 @@ using Holdfast.Agent.Helpers;
 using Holdfast.Agent.Resources;
 using Holdfast.Contracts.Helpers;
 using Holdfast.Leash.Protocol;
+using Holdfast.Linux.Accounts;
 using Holdfast.Linux.Processes;
 
 namespace Holdfast.Agent.Looks;
@@ -38,7 +39,43 @@ internal sealed class LocalHelpers(
             Cache = Cache,
             OnWarning = onWarning,
         };
-        var outcome = await client.CallAsync(call, request, arguments => RunAsync(arguments, cancellationToken));
+        return await ExchangeAsync(client, call, request, cancellationToken);
+    }
+
+    /// <summary>Calls a helper that needs no vault as another account, so that the kernel checks its access.</summary>
+    /// <inheritdoc cref="CallAsync" path="/exception"/>
+    public async Task<byte[]> CallAsAsync<TRequest, TResult>(
+        Account account,
+        HelperCall<TRequest, TResult> call,
+        TRequest request,
+        CancellationToken cancellationToken
+    )
+        where TResult : class
+    {
+        // The run directory of a development node is closed to other accounts.
+        var directory = Directory.CreateTempSubdirectory("holdfast-");
+        try
+        {
+            directory.UnixFileMode |= UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
+            return await ExchangeAsync(new(directory.FullName) { Account = account }, call, request, cancellationToken);
+        }
+        finally
+        {
+            directory.Delete(recursive: true);
+        }
+    }
+
+    private async Task<byte[]> ExchangeAsync<TRequest, TResult>(
+        HelperClient client,
+        HelperCall<TRequest, TResult> call,
+        TRequest request,
+        CancellationToken cancellationToken
+    )
+        where TResult : class
+    {
+        var outcome = await client.CallAsync(call, request, arguments =>
+            RunAsync(arguments, client.Account, cancellationToken)
+        );
         if (outcome.Error is { Code: "helper.too-large" } error)
             throw new HoldfastException(
                 ErrorKind.Conflict,
@@ -52,11 +89,15 @@ internal sealed class LocalHelpers(
         );
     }
 
-    private async Task<RunResult> RunAsync(string[] arguments, CancellationToken cancellationToken)
+    private async Task<RunResult> RunAsync(string[] arguments, Account? account, CancellationToken cancellationToken)
     {
         try
         {
-            var spec = new ProcessSpec(program[0], [.. program.Skip(1), .. arguments]) { WorkingDirectory = "/" };
+            var spec = new ProcessSpec(program[0], [.. program.Skip(1), .. arguments])
+            {
+                WorkingDirectory = "/",
+                User = account is null ? null : ProcessUser.Of(account),
+            };
             var options = new RunOptions { TimeLimit = OwnCommand.Limit, Time = time };
             var result = await ProcessRunner.RunAsync(spec, options, cancellationToken);
             return new(result.ExitCode, TimedOut: false, result.Errors);

@@ -37,7 +37,7 @@ internal sealed class NodeLook(
             LookKind.Volumes => CallAsync(ListingHelpers.ListVolumes, new(helpers.RunDirectory)),
             LookKind.ReplayRisks when look.Server is { } server => CallAsync(ListingHelpers.FindReplayRisks, server),
             LookKind.SourceSize when look.Source is { Paths: not null } source && source.Paths.All(Path.IsPathRooted) =>
-                CallAsync(ListingHelpers.MeasureSource, source),
+                MeasureAsync(source),
             LookKind.Probe => ProbeAsync(Given(look.Vault, "vault")),
             LookKind.Usage => CallAsync(ListingHelpers.MeasureVault, new(Given(look.Vault, "vault"), "")),
             LookKind.Snapshots => ListSnapshotsAsync(),
@@ -97,6 +97,11 @@ internal sealed class NodeLook(
             await DirectoryLister.ListAsync(look.Path ?? "/", look.User, time, cancellationToken),
             ApiJson.Default.DirectoryListing
         );
+
+    private Task<byte[]> MeasureAsync(SourceQuery source) =>
+        DirectoryLister.AccountOf(look.User) is { } account
+            ? helpers.CallAsAsync(account, ListingHelpers.MeasureSource, source, cancellationToken)
+            : CallAsync(ListingHelpers.MeasureSource, source);
 
     // Only the helper can say why a vault is unreachable.
     private async Task<byte[]> ProbeAsync(string location) =>

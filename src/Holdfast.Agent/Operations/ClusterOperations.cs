@@ -24,7 +24,9 @@ using Holdfast.Store.State;
 namespace Holdfast.Agent.Operations;
 
 /// <summary>What people ask of the cluster. Any node carries it out: everything is a compare-and-swap on what was judged.</summary>
-internal sealed partial class ClusterOperations(NodeName self, ClusterRegistry registry, ClusterFeed feed, PlannerLoop planner, EventJournal journal, TimeProvider time)
+internal sealed partial class ClusterOperations(
+    NodeName self, ClusterRegistry registry, ClusterFeed feed, PlannerLoop planner, EventJournal journal,
+    TimeProvider time)
 {
     private const int Attempts = 20;
 

@@ -18,6 +18,7 @@ using Holdfast.Contracts.Effects;
 using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Policies;
 using Holdfast.Contracts.Tracing;
 using Holdfast.Store;
 using Holdfast.Store.Registry;
@@ -211,7 +212,7 @@ internal sealed class JobOperations(LocalNode local, ClusterOperations operation
         var role = view.Roles[job].Value;
         if (ClusterStop.Covers(view, job)) return "the cluster is stopped (start it with 'holdfast cluster start')";
         if (role.Desired == DesiredState.Offline)
-            return Contracts.Policies.PolicyJobKeys.JobOf(role)?.Text(Contracts.Policies.PolicyJobKeys.Policy) is { } policy
+            return PolicyJobKeys.JobOf(role)?.Text(PolicyJobKeys.Policy) is { } policy
                 ? $"disabled (if policy {policy} is suspended, resume it; otherwise run 'holdfast role start {job}')"
                 : $"disabled (enable it with 'holdfast role start {job}')";
         if (view.Placements.TryGetValue(job, out var placement) && placement.Value.Phase == PlacementPhase.Failed) return "not assigned to a node: its role failed";

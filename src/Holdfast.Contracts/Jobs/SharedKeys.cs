@@ -33,7 +33,8 @@ internal static class SharedKeys
     );
     public static readonly PropertyRule Snapshot = Text(
         "snapshot",
-        "The snapshot to restore or export: an ID or latest. A restore also accepts :DIR after it. Restored files are read back and compared. "
+        "The snapshot to restore or export: an ID or latest. A restore also accepts :DIR after it. "
+            + "Restored files are read back and compared. "
             + "A verification job takes only an ID, and tests the newest snapshot without one."
     );
     public static readonly PropertyRule Overwrite = Text(

@@ -97,7 +97,7 @@ public sealed record LookRequest(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public Vaults.InsideOptions? InsideOptions { get; init; }
 
-    /// <summary>Gets the account that lists directories; null for the agent's.</summary>
+    /// <summary>Gets the account that lists or measures directories; null for the agent's.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public string? User { get; init; }
 

@@ -41,7 +41,7 @@ internal sealed class PolicyProbe(
         var checking = RunAsync(policy, by, stop);
         var sizes = await WithinLimitAsync(
             [.. compiled.Things],
-            (item, limit) => MeasureAsync(item, compiled, by, limit),
+            (item, limit) => MeasureAsync(item, compiled, UserOf(policy), by, limit),
             stop
         );
         var free = capacity.Registered.ToDictionary(vault => vault.Name, vault => vault.FreeBytes);
@@ -106,6 +106,7 @@ internal sealed class PolicyProbe(
     private async Task<(SourceSize? Size, PolicyProblem? Problem)> MeasureAsync(
         ProtectedThing item,
         CompiledPolicy compiled,
+        string? user,
         Person by,
         CancellationToken limit
     )
@@ -118,7 +119,7 @@ internal sealed class PolicyProbe(
             return default;
         try
         {
-            var request = new LookRequest(LookKind.SourceSize) { Source = source };
+            var request = new LookRequest(LookKind.SourceSize) { Source = source, User = user };
             var output = await agent.DownloadAsync(NodeVaultApi.Look.At(node), request, limit, by.Caller);
             return (LookOutput.Read(ListingHelpers.MeasureSource, output), null);
         }
@@ -132,10 +133,12 @@ internal sealed class PolicyProbe(
         }
     }
 
+    private static string? UserOf(Policy policy) => policy.User ?? (Environment.IsPrivilegedProcess ? "nobody" : null);
+
     private IEnumerable<Check> ChecksOf(Policy policy)
     {
         var compiled = policies.Compile(policy);
-        var user = policy.User ?? (Environment.IsPrivilegedProcess ? "nobody" : null);
+        var user = UserOf(policy);
         var backups =
             from job in compiled.Jobs
             where job.Purpose == "backup"

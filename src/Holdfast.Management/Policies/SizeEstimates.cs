@@ -48,7 +48,7 @@ internal static class SizeEstimates
         return preview with
         {
             Size = new(files, bytes, unmeasured, vaults, summary),
-            Warnings = [.. tooSmall, .. Unmatched(policy, sizes), .. preview.Warnings],
+            Warnings = [.. tooSmall, .. Unusable(sizes), .. Unmatched(policy, sizes), .. preview.Warnings],
         };
     }
 
@@ -58,6 +58,20 @@ internal static class SizeEstimates
         var isKnown = free is not null && (bytes > free || sizes.TrueForAll(size => size?.IsComplete == true));
         return new(vault, bytes, free, isKnown ? bytes <= free : null);
     }
+
+    // Another check names an item whose own directory cannot be listed.
+    private static IEnumerable<PolicyProblem> Unusable(IReadOnlyList<(ProtectedThing Item, SourceSize? Size)> sizes) =>
+        from one in sizes
+        let finding = one.Size switch
+        {
+            { Denied: { } path } when !one.Item.Paths.Contains(path) =>
+                $"whose backup would be incomplete: the policy's user cannot read {path}.",
+            { IsComplete: true, Bytes: 0 } when one.Item is { AllowEmpty: false, Class.ReadsFiles: true } =>
+                "which has no data to back up. It is empty, only a symlink, or wholly excluded.",
+            _ => null,
+        }
+        where finding is not null
+        select new PolicyProblem("things", $"include {DisplayNames.OfItem(one.Item.Key)}, {finding}");
 
     // An item can stand for many volumes. Its pattern is reported only if it matches on none of them.
     private static IEnumerable<PolicyProblem> Unmatched(
@@ -69,10 +83,7 @@ internal static class SizeEstimates
         let users = sizes.Where(one => PatternsOf(one.Item.Exclude, one.Item.Exclusions).Contains(pattern)).ToList()
         where users.Count > 0
         where users.TrueForAll(one => one.Size is { IsComplete: true } size && size.Unmatched.Contains(pattern.Text))
-        select new PolicyProblem(
-            $"things[{declared.Index}].{pattern.Key}",
-            $"has '{pattern.Text}', which matches nothing now."
-        );
+        select new PolicyProblem($"things[{declared.Index}].{pattern.Key}", $"'{pattern.Text}' matches nothing now.");
 
     private static IEnumerable<(string Key, string Text)> PatternsOf(
         IEnumerable<string> exclude,

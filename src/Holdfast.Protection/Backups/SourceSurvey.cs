@@ -7,12 +7,15 @@ using Holdfast.Vault.Trees;
 namespace Holdfast.Protection.Backups;
 
 /// <summary>How much a first backup would read, and which of its patterns have no effect.</summary>
-/// <param name="Bytes">Without the holes of sparse files, which take no space in a vault.</param>
+/// <param name="Bytes">Without holes and further hard links, which take no space in a vault.</param>
 /// <param name="IsComplete">False if it was stopped or met an error. The figures are then lower bounds.</param>
 /// <param name="Unmatched">The patterns that no visited path matched.</param>
 public sealed record SourceSurvey(long Files, long Bytes, bool IsComplete, IReadOnlyList<string> Unmatched)
 {
     private const int SectorBytes = 512;
+
+    /// <summary>Gets the first directory that this account cannot list, in printable form.</summary>
+    public string? Denied { get; private init; }
 
     /// <summary>Walks directory trees until it is done or stopped.</summary>
     /// <param name="watched">The patterns to report on.</param>
@@ -24,23 +27,28 @@ public sealed record SourceSurvey(long Files, long Bytes, bool IsComplete, IRead
     )
     {
         var (files, bytes) = (0L, 0L);
+        HashSet<(ulong, ulong)> linked = [];
         var unmatched = watched
-            .Select(one => (one.Text, List: new PatternList([WithoutSign(one.Text)], one.IgnoresCase)))
+            .GroupBy(one => one.Text, one => new PatternList([WithoutSign(one.Text)], one.IgnoresCase))
             .ToList();
         var walk = new SourceWalk(filter, Count, stop)
         {
-            OnPath = path => unmatched.RemoveAll(pattern => pattern.List.Match(path).Matches),
+            OnPath = path => unmatched.RemoveAll(pattern => pattern.Any(list => list.Match(path).Matches)),
         };
         foreach (var path in paths)
             walk.Run(new BackupSource(path).FollowTrailingSlash());
-        return new(
-            files,
-            bytes,
-            !walk.HasErrors && !stop.IsCancellationRequested,
-            unmatched.ConvertAll(one => one.Text)
-        );
+        var isComplete = !walk.HasErrors && !stop.IsCancellationRequested;
+        return new(files, bytes, isComplete, unmatched.ConvertAll(pattern => pattern.Key))
+        {
+            Denied = walk.Denied is { } denied ? ByteText.ToPrintable(denied) : null,
+        };
 
-        void Count(FileStat file) => (files, bytes) = (files + 1, bytes + DataIn(file));
+        void Count(FileStat file)
+        {
+            files++;
+            if (file.Links == 1 || linked.Add((file.Device, file.Inode)))
+                bytes += DataIn(file);
+        }
 
         static string WithoutSign(string pattern) => pattern.StartsWith('!') ? pattern[1..] : pattern;
     }

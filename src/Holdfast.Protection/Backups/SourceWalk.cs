@@ -14,6 +14,9 @@ internal sealed class SourceWalk(SourceFilter filter, Action<FileStat> onFile, C
     /// <summary>Gets whether an entry could not be examined.</summary>
     public bool HasErrors { get; private set; }
 
+    /// <summary>Gets the first path to which access was denied.</summary>
+    public string? Denied { get; private set; }
+
     /// <summary>Returns early if it is cancelled.</summary>
     public void Run(BackupSource source) =>
         Visit(LinuxPath.Of(source.ReadFrom), PathParts.Clean(source.Path), null, isOnSource: true);
@@ -37,9 +40,11 @@ internal sealed class SourceWalk(SourceFilter filter, Action<FileStat> onFile, C
                     Visit(path.Child(name), SnapshotPaths.Join(recorded, name), device, stat.Device == device);
             }
         }
-        catch (LinuxError)
+        catch (LinuxError error)
         {
             HasErrors = true;
+            if (error.Number == LinuxError.AccessDenied)
+                Denied ??= recorded;
         }
     }
 }

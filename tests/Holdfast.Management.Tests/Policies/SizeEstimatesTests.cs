@@ -56,9 +56,19 @@ public sealed class SizeEstimatesTests
         var preview = Estimate(new(1, 1, true, ["*.tmp", "/proc/*"]), new(1, 1, isComplete, unmatched), "create", 9);
 
         Assert.Equal(
-            isNamed ? [new("things[0].exclude", "has '*.tmp', which matches nothing now.")] : [],
+            isNamed ? [new("things[0].exclude", "'*.tmp' matches nothing now.")] : [],
             preview.Warnings.ToList()
         );
+    }
+
+    [Theory]
+    [InlineData(0, null, "has no data to back up")]
+    [InlineData(1, "/data/private", "cannot read /data/private")]
+    public void An_item_whose_backup_would_not_succeed_is_named(long bytes, string? denied, string finding)
+    {
+        var preview = Estimate(new(1, 1, true, []), new(1, bytes, denied is null, [], denied), "create", 9);
+
+        Assert.Contains(finding, Assert.Single(preview.Warnings).Message);
     }
 
     private static PolicyPreview Estimate(SourceSize first, SourceSize second, string secondJob, long? free)

@@ -91,6 +91,7 @@ public sealed class ProtectionStatusTests(DevService dev)
             $$"""
             kind: Policy
             name: watched
+            user: {{Environment.UserName}}
             items: [{ directory: {{data}}, exclude: ["*.tmp", "*.tpm"] }]
             vaults: [watched]
             schedule: on-demand
@@ -100,8 +101,24 @@ public sealed class ProtectionStatusTests(DevService dev)
         var output = await dev.RunAsync(0, ["policy", "preview", "-f", file]);
 
         Assert.Contains("The items have 7 B in 1 file.", output);
-        Assert.Contains("items[0].exclude has '*.tpm', which matches nothing now.", output);
+        Assert.Contains("items[0].exclude '*.tpm' matches nothing now.", output);
         Assert.DoesNotContain("*.tmp'", output);
+    }
+
+    [RootFact]
+    public async Task A_preview_measures_as_the_user_of_the_policy()
+    {
+        await using var vault = await KnownVault.CreateAsync(dev, "watched");
+        using var data = new TempDirectory();
+        File.SetUnixFileMode(
+            data.Path,
+            File.GetUnixFileMode(data.Path) | UnixFileMode.OtherRead | UnixFileMode.OtherExecute
+        );
+        var closed = Directory.CreateDirectory(Path.Join(data.Path, "closed"), UnixFileMode.UserRead).FullName;
+        var file = Path.Join(vault.Folder, "policy.yaml");
+        await File.WriteAllTextAsync(file, Policy(data.Path).Replace($"user: {Environment.UserName}", "user: nobody"));
+
+        Assert.Contains($"user cannot read {closed}.", await dev.RunAsync(0, ["policy", "preview", "-f", file]));
     }
 
     [Fact]

@@ -17,4 +17,11 @@ public sealed record SourceQuery(
 
 /// <param name="IsComplete">False if time ran out or something could not be read.</param>
 /// <param name="Unmatched">The query's own patterns that matched nothing. Those in files are not reported.</param>
-public sealed record SourceSize(long Files, long Bytes, bool IsComplete, IReadOnlyList<string> Unmatched);
+/// <param name="Denied">The first directory that the account cannot list.</param>
+public sealed record SourceSize(
+    long Files,
+    long Bytes,
+    bool IsComplete,
+    IReadOnlyList<string> Unmatched,
+    string? Denied = null
+);

@@ -26,10 +26,10 @@ internal static class SourceMeasurement
         var survey = query is { IsImage: true, Paths: [var image] }
             ? SourceSurvey.OfImage(image)
             : SourceSurvey.OfTrees(query.Paths, FilterOf(query), watched, either.Token);
-        return new(survey.Files, survey.Bytes, survey.IsComplete, survey.Unmatched);
+        return new(survey.Files, survey.Bytes, survey.IsComplete, survey.Unmatched, survey.Denied);
     }
 
-    // A preview runs without approval and as the agent, so it must not quote a line of a file.
+    // A preview runs without approval, so it must not quote a line of a file.
     private static SourceFilter FilterOf(SourceQuery query)
     {
         try

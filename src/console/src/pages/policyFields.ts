@@ -40,7 +40,7 @@ const ofItem = labelsFrom({
   node: 'Node or role',
   with: 'Node or role',
   exclude: 'Exclude pattern',
-  iexclude: 'Patterns that ignore case',
+  iexclude: 'Case-insensitive pattern',
   'exclude-file': 'Files of patterns',
   'exclude-if-present': 'Marker files',
   'exclude-larger-than': 'Largest file to include',
