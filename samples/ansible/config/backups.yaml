@@ -18,7 +18,7 @@ user: root
 items:
   - { directory: /var/www/html, node: a }
 vaults: [office]
-schedule: { when: every 1h, required: [a] }
+schedule: every 1h
 retention: { keep: { hourly: 24, daily: 7 } }
 copies:
   - { vault: second, retention: { keep: { daily: 7, monthly: 12 } } }
