@@ -66,7 +66,7 @@ public sealed class CommandClassificationTests
         coverage: accept protect withdraw
         database: backup dump log prove
         disk: create grow pause rate resume verify
-        fleet: add backup check complete-recovery copy download enroll recover repair set-url
+        fleet: add backup check copy download enroll recover repair set-url
         fleet token: create
         history: move
         iscsi: serve
