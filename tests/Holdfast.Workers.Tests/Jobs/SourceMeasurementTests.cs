@@ -24,7 +24,7 @@ public sealed class SourceMeasurementTests : IDisposable
         var size = Measure(
             new(
                 [_root.Path],
-                ["*.tmp", "!keep.tmp", "*.iso"],
+                ["*.tmp", "!keep.tmp", "*.iso", "disk.*"],
                 new()
                 {
                     IgnoringCase = ["*.iso", "*.Bak"],
@@ -35,7 +35,8 @@ public sealed class SourceMeasurementTests : IDisposable
         );
 
         Assert.Equal((2, 120, true), (size.Files, size.Bytes, size.IsComplete));
-        Assert.Equal(["*.iso", "*.Bak"], size.Unmatched);
+        // "*.iso" is in both lists, and matches in one.
+        Assert.Equal(["disk.*", "*.Bak"], size.Unmatched);
     }
 
     [Fact]
