@@ -18,13 +18,18 @@ internal sealed record TestRestore(
     public bool HasFailed => Result.State == "failed";
 
     /// <summary>
-    /// The newest failure that no later test of that snapshot or a newer one has passed; otherwise the test of the
-    /// newest snapshot. A manual failure stands until the same command passes, because a job may test less: it need
-    /// not boot an image.
+    /// Gets whether only the same command or job can replace this result. Another test may do less: it need not boot
+    /// an image, replay a log or read every file.
+    /// </summary>
+    public bool Stands { get; private init; } = IsManual;
+
+    /// <summary>
+    /// A failure that stands, or the newest one that no later test of that snapshot or a newer one has passed;
+    /// otherwise the test of the newest snapshot.
     /// </summary>
     public static TestRestore? Deciding(IEnumerable<TestRestore> tests)
     {
-        var ordered = tests.OrderByDescending(test => (test.IsManual, test.SnapshotTime, test.Result.At)).ToList();
+        var ordered = tests.OrderByDescending(test => (test.Stands, test.SnapshotTime, test.Result.At)).ToList();
         var passed = DateTimeOffset.MinValue;
         foreach (var test in ordered)
         {
@@ -68,7 +73,10 @@ internal sealed record TestRestore(
                     tested?.Time ?? default,
                     new(run.State == JobState.Failed ? "failed" : "completed", ended),
                     job
-                );
+                )
+                {
+                    Stands = run.State == JobState.Failed && job.IsEnabled,
+                };
         }
     }
 }

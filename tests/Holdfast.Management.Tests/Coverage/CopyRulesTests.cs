@@ -156,6 +156,25 @@ public sealed class CopyRulesTests
     }
 
     [Theory]
+    [InlineData(JobStatus.Scheduled, true)]
+    [InlineData(JobStatus.Disabled, false)] // It cannot pass, so the console offers a single test instead.
+    public void A_single_test_does_not_close_the_gap_of_a_verification_job(JobStatus status, bool isGap)
+    {
+        var failed = Info("test").Last! with
+        {
+            State = JobState.Failed,
+            Started = Now.AddHours(-2),
+            Ended = Now.AddHours(-2),
+        };
+        _world.Job("test", "a", Far, "run=proof", "host=nightly", "scratch=/tmp");
+        _world.Runs = job => job with { LastTest = failed, Info = Info("test") with { Status = status } };
+        _world.Snapshot(hoursAgo: 3);
+        _world.Snapshot(hoursAgo: 1, proof: new("completed", Now));
+
+        Assert.Equal(isGap, _world.GapsOf(Disk).Contains(VerificationFailed));
+    }
+
+    [Theory]
     [InlineData(30, true)]
     [InlineData(31, false)]
     public void A_slow_vault_keeps_its_last_state_for_a_while(int minutes, bool counts)
