@@ -92,7 +92,7 @@ internal sealed class TreeWalk(BackupRun run, FileQueue jobs)
                 var recorded = AbsoluteOf(source.Path);
                 if (IsInTaggedDirectory(AbsoluteOf(source.ReadFrom)))
                 {
-                    run.Coverage.Excluded(directory, name);
+                    run.Coverage.Dropped(directory, name);
                     await run.CompleteAsync(directory, slot, null, cancellationToken);
                     continue;
                 }
@@ -140,7 +140,8 @@ internal sealed class TreeWalk(BackupRun run, FileQueue jobs)
                 var stat = !isHandedOver && directory.Redis?.Find(name) is { } part
                     ? FileStat.Of(part)
                     : seen?.Stat ?? FileStat.Of(path);
-                if (_filter.LeavesOut(stat, device, parentIsOnSource)) run.Coverage.Excluded(directory, name);
+                if (_filter.IsTooLarge(stat)) run.Coverage.Dropped(directory, name);
+                else if (_filter.LeavesOut(stat, device, parentIsOnSource)) run.Coverage.Excluded(directory, name);
                 else
                 {
                     if (stat.Type == NodeType.Directory)
@@ -216,7 +217,7 @@ internal sealed class TreeWalk(BackupRun run, FileQueue jobs)
         var tags = TagsOf(path);
         if (tags.Count > 0)
         {
-            run.Coverage.Excluded(parent, name);
+            run.Coverage.Dropped(parent, name);
         }
         else if (run.Databases is { } databases && DatabaseGuard.KindOf(recorded, path.Text, names) is { } kind)
         {

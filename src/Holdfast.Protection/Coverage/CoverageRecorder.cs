@@ -22,6 +22,8 @@ internal sealed class CoverageRecorder(SourceFilter filter)
     /// <summary>Gets one tally for each source.</summary>
     public List<SourceTally> Sources { get; } = [];
 
+    public DroppedPaths DroppedPaths { get; } = new();
+
     /// <summary>Registers the sources, before the walk begins.</summary>
     /// <param name="types">The type of each source that exists, by the path it was given with.</param>
     public void Begin(IEnumerable<BackupSource> sources, Dictionary<string, NodeType> types, SourceTree tree)
@@ -81,6 +83,13 @@ internal sealed class CoverageRecorder(SourceFilter filter)
     {
         Matched(directory, name);
         _skipped.Add(SnapshotPaths.Join(directory.Path, name));
+    }
+
+    /// <summary>Notes an entry excluded for its size or a marker file, which the backup also reports.</summary>
+    public void Dropped(OpenDirectory directory, string name)
+    {
+        Excluded(directory, name);
+        DroppedPaths.Add(SnapshotPaths.Join(directory.Path, name));
     }
 
     /// <summary>Notes an entry that could not be read or that vanished.</summary>

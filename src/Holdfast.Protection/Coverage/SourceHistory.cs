@@ -42,8 +42,8 @@ internal sealed class SourceHistory(IBlobSource vault, IEnumerable<Snapshot> sna
 
         await foreach (var found in TreePath.WalkAsync(vault, tree, "", recursive: true, cancellationToken))
         {
-            if (SourceTally.LevelOf(found.Node, filter) > level)
-                level = SourceTally.LevelOf(found.Node, filter);
+            var own = SourceTally.LevelOf(found.Node, filter);
+            level = own > level ? own : level;
             if (level == ContentLevel.Data)
                 break;
         }

@@ -16,6 +16,9 @@ public sealed record FileBackupOutcome(Snapshot Snapshot, BackupResult Result)
     /// <summary>Gets the directory of the vault's index cache, if it was excluded from a source.</summary>
     public string? ExcludedIndexCache { get; init; }
 
+    /// <summary>Gets the paths that were excluded for their size or a marker file; null if there are none.</summary>
+    public DroppedPaths? Dropped => Result.Coverage?.DroppedPaths is { Count: > 0 } dropped ? dropped : null;
+
     /// <summary>Gets what a machine backup found.</summary>
     public MachineDescription? Machine { get; init; }
 

@@ -48,9 +48,12 @@ public sealed record SourceFilter
             ? directory.Device
             : sourceDevice;
 
+    internal bool IsTooLarge(in FileStat stat) =>
+        stat.Type != NodeType.Directory && LargerThan is { } limit && stat.Size > (ulong)limit;
+
     internal bool LeavesOut(in FileStat stat, ulong? sourceDevice, bool parentIsOnSource)
     {
-        if (stat.Type != NodeType.Directory && LargerThan is { } limit && stat.Size > (ulong)limit) return true;
+        if (IsTooLarge(stat)) return true;
         if (!OneFileSystem || sourceDevice is not { } device || stat.Device == device) return false;
         return stat.Type != NodeType.Directory || !parentIsOnSource;
     }

@@ -74,6 +74,8 @@ internal static class BackupLines
             info(line);
         if (outcome.ExcludedIndexCache is { } cache)
             info(NameText.ForPeople($"Excluded {cache}: the vault's index cache"));
+        if (outcome.Dropped is { } dropped)
+            info(dropped.Describe());
         foreach (var database in outcome.Result.Databases.Where(database => database.Problem is null))
             info(NameText.ForPeople(database.Describe()));
         foreach (var finding in outcome.Findings)

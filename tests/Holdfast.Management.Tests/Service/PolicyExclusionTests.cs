@@ -27,8 +27,9 @@ public sealed class PolicyExclusionTests(DevService dev) : IClassFixture<DevServ
         var file = _folder.Write("p.yaml", VaultYaml("v", root), policy);
         await dev.RunAsync(0, ["apply", "-f", file, "--create-vault", "v"]);
 
-        await dev.RunAsync(0, ["policy", "run", "p", "--wait"]);
+        var result = await dev.RunAsync(0, ["policy", "run", "p", "--wait"]);
 
+        Assert.Contains("3 excluded by size or a marker file", result);
         var saved = await dev.RunAsync(0, ["ls", "latest", "--vault", "v"]);
         Assert.Contains($"{data}/kept", saved);
         Assert.DoesNotContain("gone", saved);

@@ -3,6 +3,7 @@ using Holdfast.Cluster.Jobs;
 using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Protection.Backups;
+using Holdfast.Protection.Coverage;
 using Holdfast.Protection.FileBackups;
 using Holdfast.Protection.Hooks;
 using Holdfast.Protection.Machines;
@@ -129,7 +130,7 @@ internal sealed class BackupWorker(TimeProvider time) : SnapshotWorker<BackupJob
         var isMissed = snapshot.Facts.MissedSources.Count > 0;
         return new WorkerMessage.Result(
             Completed: !isMissed,
-            ReasonOf(outcome, missing) + NotesOn(outcome.Machine, snapshot),
+            ReasonOf(outcome, missing) + NotesOn(outcome.Machine, snapshot, outcome.Dropped),
             isMissed ? ErrorClass.Permanent : null,
             Snapshot: snapshot.Id,
             Figures: ImmutableSortedDictionary<string, long>
@@ -146,10 +147,11 @@ internal sealed class BackupWorker(TimeProvider time) : SnapshotWorker<BackupJob
         );
     }
 
-    private static string NotesOn(MachineDescription? machine, Snapshot snapshot) =>
+    private static string NotesOn(MachineDescription? machine, Snapshot snapshot, DroppedPaths? dropped) =>
         (snapshot.Facts.Suspicion is { } suspicion ? $"; it is suspect: {suspicion}" : "")
         + (snapshot.Facts.ChangedFiles is [_, ..] changed ? $"; {ChangedFilesText.Of(changed)}" : "")
         + (snapshot.Facts.LiveVolumes.Count > 0 ? $"; read live: {string.Join(", ", snapshot.Facts.LiveVolumes)}" : "")
+        + (dropped is null ? "" : $"; {dropped.Count} excluded by size or a marker file: see the job's log")
         + (machine?.RecoveryKey is { } key ? $"; node keys sealed to recovery key {key}" : "")
         + (machine?.LayoutProblem is { } problem ? $"; no bare-metal recovery: {problem}" : "");
 
