@@ -112,19 +112,23 @@ internal sealed class PolicyJobWriter(
             .Add("programs", item.Server?.Programs)
             .Add(PolicyBoot.Keys(item.Class.CanBoot ? policy.Verification : new()));
 
-    private JobText BeginAtVault(ProtectedThing item, string name, string run) =>
-        NodeOfDirectory(item) is { } node ? Begin(item, name, run).Add("possible-owners", [node])
-        : _copy is null || VaultPlace.IsOnServer(vault.Location)
-            ? Begin(item, name, run).AddPlace(null, policy.Schedule)
-        : BeginAt(item, name, run);
+    private JobText BeginAtVault(ProtectedThing item, string name, string run)
+    {
+        var job = Begin(item, name, run);
+        if (VaultPlace.IsOnServer(vault.Location))
+            return job.AddPlace(null, policy.Schedule);
 
-    // A policy's required nodes must reach its first vaults, but a directory for copies may be on any node.
-    // Each node may have its own vault under one path, so an item's own node comes before the vault's.
-    private string? NodeOfDirectory(ProtectedThing item) =>
-        vault.Node is null || VaultPlace.IsOnServer(vault.Location) ? null
-        : _copy is not null ? vault.Node
-        : HasSeveralNodes && policy.Schedule.Required.IsEmpty ? item.Node ?? vault.Node
-        : null;
+        // A policy's required nodes must reach its first vaults, but a directory for copies may be on any node.
+        if (_copy is not null)
+            return vault.Node is null ? job.AddPlace(item, policy.Schedule) : job.Add("possible-owners", [vault.Node]);
+        if (vault.Node is null || !HasSeveralNodes || !policy.Schedule.Required.IsEmpty)
+            return job.AddPlace(null, policy.Schedule);
+
+        // Each node may have its own vault under one path, so the place of the item's backups comes first.
+        return (item.Node ?? item.Role) is null
+            ? job.Add("possible-owners", [vault.Node])
+            : job.AddPlace(item, policy.Schedule);
+    }
 
     private JobText BeginAt(ProtectedThing item, string name, string run) =>
         Begin(item, name, run).AddPlace(item, policy.Schedule);

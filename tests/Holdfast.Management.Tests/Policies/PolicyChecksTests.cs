@@ -42,6 +42,15 @@ public sealed class PolicyChecksTests
     }
 
     [Fact]
+    public void The_directory_of_a_roles_item_is_pruned_and_verified_where_the_role_runs()
+    {
+        var compiled = PolicyCompiler.Compile(Gold, [Office with { Node = "a" }], PolicySamples.Inventory, Schema);
+
+        var jobs = compiled.Jobs.Where(job => job.Purpose is "prune" or "proof");
+        Assert.Equal(["files", "files"], jobs.Select(job => job.Role.Affinity.Single().Role.Value));
+    }
+
+    [Fact]
     public void Each_vault_gets_one_daily_check_that_reads_and_heals_from_the_others()
     {
         var policy = Plain with { Things = [new() { Kind = ThingKind.Node, Name = "*" }], Vaults = ["office", "far"] };
