@@ -1,8 +1,10 @@
 using System.Globalization;
 using System.Text;
 using Holdfast.Cluster.Roles;
+using Holdfast.Contracts.Databases;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Policies;
+using Holdfast.Contracts.Syncs;
 using Holdfast.Management.Alerts;
 using Holdfast.Management.Collecting;
 using Holdfast.Management.Compliance;
@@ -17,7 +19,11 @@ using Holdfast.Management.Syncs;
 namespace Holdfast.Management.Api;
 
 /// <summary>What a monitoring system reads, in the text format of Prometheus (version 0.0.4).</summary>
-internal sealed class MetricsText(ClusterFollower follower, AlertService alerts, ComplianceWatch compliance, CoverageWatch coverage, RepositoryDatabase repository, Collector collector, SyncWatch syncs, DatabaseWatch databases, FleetWatch fleet, HistoryKeeper history, ManagementOptions options, IReadOnlyList<Action<StringBuilder>> writers)
+internal sealed class MetricsText(
+    ClusterFollower follower, AlertService alerts, ComplianceWatch compliance, CoverageWatch coverage,
+    RepositoryDatabase repository, Collector collector,
+    ListWatch<SyncInfo> syncs, ListWatch<ReplicatedDatabase> databases, FleetWatch fleet, HistoryKeeper history,
+    ManagementOptions options, IReadOnlyList<Action<StringBuilder>> writers)
 {
     public const string ContentType = "text/plain; version=0.0.4; charset=utf-8";
 
@@ -36,8 +42,8 @@ internal sealed class MetricsText(ClusterFollower follower, AlertService alerts,
         Family(text, "holdfast_thing_rpo_met", "Whether the RPO of a protected item is met; absent if unknown.", compliance.Things.Where(thing => thing.State != ComplianceState.Unknown).Select(thing => (LabelsOf(thing), thing.State == ComplianceState.Met ? 1d : 0)));
         Family(text, "holdfast_thing_age_seconds", "Age of the newest recovery point of a protected item.", compliance.Things.Where(thing => thing.AgeSeconds is not null).Select(thing => (LabelsOf(thing), thing.AgeSeconds!.Value)));
         CoverageMetrics.Write(text, coverage.Latest);
-        SyncMetrics.Write(text, syncs.Syncs);
-        DatabaseMetrics.Write(text, databases.Databases);
+        SyncMetrics.Write(text, syncs.Items);
+        DatabaseMetrics.Write(text, databases.Items);
         FleetMetrics.Write(text, fleet.Latest);
         foreach (var write in writers) write(text);
         return text.ToString();

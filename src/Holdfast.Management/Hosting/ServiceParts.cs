@@ -112,8 +112,8 @@ internal sealed class ServiceParts : IAsyncDisposable
         var recoveries = new RecoveryService(agent, vaults, jobs, _follower, format, RecoveryDirectories.Beside(options.StateDirectory));
         var recoveryWatch = new RecoveryWatch(
             agent, _alerts, vaults, _follower, time, loggers.CreateLogger<RecoveryWatch>());
-        var syncWatch = new SyncWatch(agent, _follower, _alerts, time, loggers.CreateLogger<SyncWatch>());
-        var databaseWatch = new DatabaseWatch(agent, _follower, _alerts, time, loggers.CreateLogger<DatabaseWatch>());
+        var syncWatch = Watch(new WatchedSyncs(agent, time));
+        var databaseWatch = Watch(new WatchedDatabases(agent, time));
         var fleetWatch = new FleetWatch(_fleet, _follower, policies, _alerts, time, loggers.CreateLogger<FleetWatch>());
         var acceptances = new AcceptanceStore(documents);
         var presence = new PresenceStore(documents, vaults, format, time);
@@ -199,6 +199,9 @@ internal sealed class ServiceParts : IAsyncDisposable
         object History() => (_repository.State, _repository.Version);
         object Protection() => (Cluster(), sights.All, History());
         object Compiled() => (_follower.View?.Roles, _follower.IsCurrent, policies.Inputs);
+        ListWatch<T> Watch<T>(IWatchedList<T> list) =>
+            new(list, _follower, _alerts, loggers.CreateLogger(list.GetType()));
+
         Rule Polling(Func<CancellationToken, Task<TimeSpan>> runAsync, TimeSpan interval) =>
             new(runAsync, Cluster) { FirstDelay = interval, Rest = _ => interval };
 
@@ -236,8 +239,8 @@ internal sealed class ServiceParts : IAsyncDisposable
             Alerting(stop => alertWatch.ObserveObjectivesAsync(alertDesk.Rules, stop),
                 () => (compliance.Inputs, documents.Version, time.Jumps)),
             Polling(recoveryWatch.RunAsync, RecoveryWatch.Interval),
-            Polling(syncWatch.RunAsync, SyncWatch.Interval),
-            Polling(databaseWatch.RunAsync, DatabaseWatch.Interval),
+            Polling(syncWatch.RunAsync, ListWatch.Interval),
+            Polling(databaseWatch.RunAsync, ListWatch.Interval),
             Polling(fleetWatch.RunAsync, FleetWatch.Interval) with { FirstDelay = TimeSpan.Zero },
             Polling(_reports.RunAsync, ReportWatch.Interval),
             Polling(_capacity.RunAsync, CapacityWatch.Tick) with
