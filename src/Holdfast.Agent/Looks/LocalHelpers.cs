@@ -44,7 +44,7 @@ internal sealed class LocalHelpers(
 
     /// <summary>Calls a helper that needs no vault as another account, so that the kernel checks its access.</summary>
     /// <inheritdoc cref="CallAsync" path="/exception"/>
-    public async Task<byte[]> CallAsAsync<TRequest, TResult>(
+    public async Task<byte[]> CallWithAccountAsync<TRequest, TResult>(
         Account account,
         HelperCall<TRequest, TResult> call,
         TRequest request,

@@ -100,7 +100,7 @@ internal sealed class NodeLook(
 
     private Task<byte[]> MeasureAsync(SourceQuery source) =>
         DirectoryLister.AccountOf(look.User) is { } account
-            ? helpers.CallAsAsync(account, ListingHelpers.MeasureSource, source, cancellationToken)
+            ? helpers.CallWithAccountAsync(account, ListingHelpers.MeasureSource, source, cancellationToken)
             : CallAsync(ListingHelpers.MeasureSource, source);
 
     // Only the helper can say why a vault is unreachable.

@@ -10,11 +10,12 @@ public static class RetentionText
     /// <summary>Says what a change or a prune job expires, and what the oldest restore point that stays is.</summary>
     public static string Expiry(RetentionReport report)
     {
-        var logs = report.LogSnapshots == 0 ? "" : $" and {Plural.Of(report.LogSnapshots, "log snapshot")}";
+        var joint = report.RestorePoints == 0 ? ", but" : " and";
+        var logs = report.LogSnapshots == 0 ? "" : $"{joint} {Plural.Of(report.LogSnapshots, "log snapshot")}";
         var due = report.AlreadyDue == 0 ? "" : $" That is in addition to {report.AlreadyDue} that are due already.";
         var oldest = report.OldestKept is { } time ? $" The oldest one that stays is from {Words.Time(time)}." : "";
-        return $"The next prune of vault {report.Vault} will remove "
-            + $"{Plural.Of(report.RestorePoints, "restore point")}{logs}.{due}{oldest}";
+        var points = report.RestorePoints == 0 ? "no restore point" : Plural.Of(report.RestorePoints, "restore point");
+        return $"The next prune of vault {report.Vault} will remove {points}{logs}.{due}{oldest}";
     }
 
     public static string Describe(UnmanagedHistory history) =>

@@ -38,7 +38,7 @@ internal sealed class PolicyProbe(
             return preview;
 
         var compiled = policies.Compile(policy);
-        var checking = RunAsync(policy, by, stop);
+        var checking = RunAsync(compiled, UserOf(policy), by, stop);
         var sizes = await WithinLimitAsync(
             [.. compiled.Things],
             (item, limit) => MeasureAsync(item, compiled, UserOf(policy), by, limit),
@@ -67,7 +67,7 @@ internal sealed class PolicyProbe(
             PolicyDesk
                 .PoliciesIn(yaml)
                 .Select(async policy =>
-                    (await RunAsync(policy, by, stop)).Select(one =>
+                    (await RunAsync(policies.Compile(policy), UserOf(policy), by, stop)).Select(one =>
                         $"policies.{policy.Name}: {PolicyText.AsWritten(one)}"
                     )
                 )
@@ -76,9 +76,14 @@ internal sealed class PolicyProbe(
         return warnings.Count == 0 ? plan : plan with { Warnings = warnings };
     }
 
-    private async Task<IEnumerable<PolicyProblem>> RunAsync(Policy policy, Person by, CancellationToken stop)
+    private async Task<IEnumerable<PolicyProblem>> RunAsync(
+        CompiledPolicy policy,
+        string? user,
+        Person by,
+        CancellationToken stop
+    )
     {
-        var checks = ChecksOf(policy).Distinct().ToList();
+        var checks = ChecksOf(policy, user).Distinct().ToList();
         var found = await WithinLimitAsync(checks, (check, limit) => AskAsync(check, by, limit), stop);
         return from pair in checks.Zip(found)
             from finding in pair.Second
@@ -135,10 +140,8 @@ internal sealed class PolicyProbe(
 
     private static string? UserOf(Policy policy) => policy.User ?? (Environment.IsPrivilegedProcess ? "nobody" : null);
 
-    private IEnumerable<Check> ChecksOf(Policy policy)
+    private IEnumerable<Check> ChecksOf(CompiledPolicy compiled, string? user)
     {
-        var compiled = policies.Compile(policy);
-        var user = UserOf(policy);
         var backups =
             from job in compiled.Jobs
             where job.Purpose == "backup"
