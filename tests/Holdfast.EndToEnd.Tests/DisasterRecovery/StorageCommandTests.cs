@@ -69,9 +69,13 @@ public sealed class StorageCommandTests(NodeWithDiskAndSpare lab) : IClassFixtur
         await AssertAbandonedDiskIsNotSavedAsync();
         Assert.Contains("add --overwrite", await lab.Cluster.RefusedAsync(appliance, 4, "recover.blocked", failback));
 
-        await lab.Cluster.CommandAsync(appliance, [.. failback, "--overwrite"]);
+        var output = await lab.Cluster.CommandAsync(appliance, [.. failback, "--overwrite"]);
 
-        Assert.Equal("", await appliance.ShellAsync($"ls {Directory}/volumes"));
+        // The stopped role has not shown that the new disk works.
+        var kept = (await appliance.ShellAsync($"ls {Directory}/volumes")).Trim() + ".lun";
+        Assert.Contains($"run 'holdfast recovery discard {kept}'", output, StringComparison.Ordinal);
+        await lab.Cluster.CommandAsync(appliance, "recovery", "discard", kept, "--yes");
+        Assert.DoesNotContain(kept, await appliance.ShellAsync("holdfast recovery list"), StringComparison.Ordinal);
         await appliance.PowerOffAsync();
         Assert.Contains(NewDisk, (await lab.Cluster.SeeAsync(node, "roles/db")).Text("declaration"));
         Assert.Matches("db-image .* paused", await node.ShellAsync("holdfast job list"));
