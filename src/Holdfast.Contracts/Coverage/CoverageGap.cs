@@ -34,6 +34,9 @@ public sealed record CoverageGap(
 
     /// <summary>Gets the registered vault that lacks restore points or log, if any.</summary>
     public string? MissingIn { get; init; }
+
+    /// <summary>Gets whether the job saves a database's log and has failed, which no backup repairs.</summary>
+    public bool IsLogJob { get; init; }
 }
 
 /// <param name="Vault">The registered name of its vault.</param>

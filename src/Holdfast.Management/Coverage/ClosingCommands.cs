@@ -40,6 +40,8 @@ internal sealed class ClosingCommands(
             }
             : new($"holdfast vault set NAME location={Quote(vault.Name)} passwordFile=FILE && holdfast coverage");
 
+    public static Remedy SaveLog(VaultJobFacts job) => Run(job) with { IsLogJob = true };
+
     public static Remedy AcceptLoss(VaultState vault) =>
         new($"holdfast vault accept-loss {Quote(vault.Name)}") { MissingIn = vault.Name };
 
@@ -104,5 +106,7 @@ internal sealed class ClosingCommands(
         public SuspectSnapshot? Suspect { get; init; }
 
         public string? MissingIn { get; init; }
+
+        public bool IsLogJob { get; init; }
     }
 }

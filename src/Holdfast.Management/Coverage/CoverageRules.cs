@@ -244,7 +244,11 @@ internal sealed partial class CoverageRules
         if (_losses.WasAccepted(hosts))
             _acceptedLosses.Add(item.Id);
         var gaps = GapsOf(result, item, sources)
-            .Select(gap => (gap.Kind, gap.Reason, Remedy: _commands.For(gap.Kind, item, data, working)))
+            .Select(gap =>
+                gap.Kind == CoverageGap.RpoMissed && FailedLogJobOf(jobs) is { } log
+                    ? (gap.Kind, Reason: $"{gap.Reason} {DescribeFailure(log)}", Remedy: ClosingCommands.SaveLog(log))
+                    : (gap.Kind, gap.Reason, Remedy: _commands.For(gap.Kind, item, data, working))
+            )
             .Concat(result.Copies.Count == 0 ? [] : FailedChecks(sources).Take(1))
             .Concat(result.Copies.Count == 0 ? [] : FailedTests(tests).Take(1))
             .Concat(SuspectChanges(sources, jobs).Take(1))
@@ -267,10 +271,20 @@ internal sealed partial class CoverageRules
                 {
                     Suspect = remedy.Suspect,
                     MissingIn = remedy.MissingIn,
+                    IsLogJob = remedy.IsLogJob,
                 },
             ],
         };
     }
+
+    /// <summary>While this job fails, another base backup meets the RPO only for a moment.</summary>
+    private VaultJobFacts? FailedLogJobOf(List<VaultJobFacts> backups) =>
+        backups
+            .SelectMany(backup => _walJobs[(backup.Vault, backup.Options.SnapshotHost())])
+            .FirstOrDefault(log => log is { IsWal: true, IsEnabled: true, Info.Last.State: JobState.Failed });
+
+    private static string DescribeFailure(VaultJobFacts log) =>
+        ControlCharacters.EscapeLine($"Job {log.Name} failed to save its log: {log.Info!.Last!.Reason.TrimEnd('.')}.");
 
     private static List<string> HostsOf(List<VaultJobFacts> jobs, List<Source> sources) =>
         [.. jobs.Select(job => job.Options.SnapshotHost()!).Union(sources.Select(one => one.Series.Content.Host))];

@@ -9,7 +9,8 @@ function coverageOf({ key, displayName, node, policy, overdue, sentence, lastSna
   const id = key.replace(/^tree:/, 'directory:');
   const [kind = '', name = ''] = id.split(':');
   const remedy = { command: 'holdfast job run home-nightly', job: 'home-nightly', vault: null, needsRoot: false };
-  const gap = { kind: 'rpo-missed', reason: sentence, ...remedy, accepted: null, suspect: null, missingIn: null };
+  const details = { accepted: null, suspect: null, missingIn: null, isLogJob: false };
+  const gap = { kind: 'rpo-missed', reason: sentence, ...remedy, ...details };
   return {
     ...{ id, kind, name, displayName, node: node ?? null, role: null, policies: [policy], policyItems: [key] },
     ...{ jobs: ['home-nightly'], protected: !overdue, unconfirmed: false, gaps: overdue ? [gap] : [], rpoSeconds: day },

@@ -61,6 +61,24 @@ public sealed class LossGapTests
     }
 
     [Theory]
+    [InlineData(JobState.Failed, "log")]
+    [InlineData(JobState.Completed, "base")]
+    public void A_missed_rpo_leads_to_the_log_job_if_that_has_failed(JobState state, string expected)
+    {
+        var runs = _world.Runs;
+        var info = Info("log") with { Last = Info("log").Last! with { State = state, Reason = "the spool is full" } };
+        _world.Runs = job => job.IsWal ? job with { Info = info, WalSaved = Now.AddHours(-1) } : runs(job);
+
+        var gap = Assert.Single(Item.Gaps, gap => gap.Kind == CoverageGap.RpoMissed);
+
+        Assert.Equal((expected, state == JobState.Failed), (gap.Job, gap.IsLogJob));
+        Assert.Equal(
+            state == JobState.Failed,
+            gap.Reason.EndsWith("Job log failed to save its log: the spool is full.")
+        );
+    }
+
+    [Theory]
     [InlineData("mariadb", true)]
     [InlineData("postgresql", false)]
     public void A_failed_test_restore_of_a_binary_log_starts_one_base_backup(string engine, bool isDue)

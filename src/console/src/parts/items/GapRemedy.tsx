@@ -31,6 +31,7 @@ export function GapRemedy({ item, gap }: { item: CoverageItem; gap: CoverageItem
   if (gap.kind === 'point-missing' && gap.missingIn) return <AcceptLoss vault={gap.missingIn} />;
   if (gap.vault) return <Protect item={item.id} vault={gap.vault} />;
   const { job } = gap;
+  if (job && gap.isLogJob) return <Link to={path`/jobs/${job}`}>Show the failed log job</Link>;
   const retry = retryLabels[gap.kind];
   if (retry && !job) return <Code>{gap.command}</Code>;
   if (!job) return <Link to="/vaults">Add a vault outside the nodes</Link>;
