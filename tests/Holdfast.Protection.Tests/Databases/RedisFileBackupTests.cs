@@ -29,6 +29,8 @@ public sealed class RedisFileBackupTests
         var backup = await lab.BackUpAsync(Request(data));
         var partial = await lab.BackUpAsync(Request(data) with { Filter = new() { Excludes = new(["*.rdb"]) } });
 
+        // The server replies only when it has finished the rewrite and renamed its temporary manifest.
+        Assert.Equal("PONG", Ask("ping"));
         var live = Directory.GetFiles($"{data}/appendonlydir");
         Assert.NotEqual(0, await CountFailuresInPlaceAsync());
         Assert.Equal(live, Directory.GetFiles($"{data}/appendonlydir"));
