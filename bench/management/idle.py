@@ -164,7 +164,8 @@ def compare(options: argparse.Namespace) -> None:
             print(file=worker.stdin, flush=True)
         return {name: result_of(worker) for name, worker in workers.items()}
 
-    workers = {name: start(name) for name in options.only or SETUPS}
+    names = options.only or [name for name, setup in SETUPS.items() if options.baseline or not setup.is_baseline]
+    workers = {name: start(name) for name in names}
     totals: dict[str, float] = {}
     for name, idle in next_stage().items():
         totals[name] = sum(idle["cpu"].values())
@@ -183,13 +184,15 @@ def main() -> None:
     parser = argparse.ArgumentParser(prog="run-idle", formatter_class=argparse.ArgumentDefaultsHelpFormatter)
     parser.add_argument("directory", type=Path, help=argparse.SUPPRESS)
     parser.add_argument("--node", choices=SETUPS, help=argparse.SUPPRESS)
-    parser.add_argument("--baseline", type=Path, required=True, help="the build to compare with")
+    parser.add_argument("--baseline", type=Path, help="another build, for two more nodes to compare with")
     parser.add_argument("--dist", type=Path, default="dist", help="the build to measure")
     parser.add_argument("--seconds", type=int, default=300, help="how long; a full refresh comes every 300")
     parser.add_argument("--only", choices=SETUPS, action="append", help="run only these set-ups")
     options = parser.parse_args()
     if os.getpid() != 1:
         parser.error("start it with bench/management/run-idle, which creates the namespaces")
+    if not options.baseline and any(SETUPS[name].is_baseline for name in options.only or []):
+        parser.error("a baseline set-up needs --baseline")
     if options.node:
         run_node(SETUPS[options.node], options)
     else:
