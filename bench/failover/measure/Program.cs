@@ -14,6 +14,7 @@ switch (args)
 {
     case ["peers", var checkout, var runs]:
         await Peers.PrintAsync(checkout, int.Parse(runs, CultureInfo.InvariantCulture));
+        await PacemakerOutages.PrintAsync(checkout, int.Parse(runs, CultureInfo.InvariantCulture));
         return 0;
     case ["memory", var checkout]:
         await Memory.PrintAsync(checkout);

@@ -79,14 +79,19 @@ internal static class Stalls
         }
     }
 
-    private static Task<LabNetwork> CreateLabAsync(string checkout) =>
-        LabNetwork.CreateAsync(
+    public static async Task<LabNetwork> CreateLabAsync(string checkout)
+    {
+        var lab = await LabNetwork.CreateAsync(
             new LabOptions
             {
                 ProductFolder = Path.Combine(checkout, "dist"),
                 Folders = new Dictionary<string, string> { ["/opt/samples"] = Path.Combine(checkout, "samples") },
             }
         );
+        foreach (var name in (string[])["a", "b", "c"])
+            await lab.AddHostAsync(name);
+        return lab;
+    }
 
     private static async Task StartAsync(LabNetwork lab, string subject)
     {
@@ -97,16 +102,14 @@ internal static class Stalls
                   address: { type: ip-address, address: {{Address}}/24 }
                   service: { type: process, command: [/usr/bin/perl, {{Service}}], user: nobody }
             """;
-        foreach (var name in (string[])["a", "b", "c"])
-            await lab.AddHostAsync(name);
         if (subject == Pacemaker.Name)
-            await Pacemaker.StartAsync(lab);
+            await Pacemaker.Default.StartAsync(lab);
         else
             await (await LabCluster.CreateAsync(lab, lab.Hosts, subject)).ApplyAsync(lab.Hosts[0], Role);
         await FindServiceAsync(lab);
     }
 
-    private static async Task<(LabHost Host, int Process)> FindServiceAsync(LabNetwork lab)
+    public static async Task<(LabHost Host, int Process)> FindServiceAsync(LabNetwork lab)
     {
         List<(LabHost, int)> found = [];
         await Waiting.UntilAsync(
