@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Holdfast.Console.Tests;
 using Holdfast.Demo;
 using Holdfast.EndToEnd.Tests.Labs;
@@ -11,8 +12,15 @@ internal static class ConsoleSession
     public static async Task<Window> SignInAsync(this LabBrowser browser, LabCluster cluster)
     {
         var account = await cluster.QueryAsync(await cluster.WaitOnlineAsync("management"), "console", "password");
-        var password = Guid.NewGuid().ToString();
         var window = await browser.OpenAsync(DemoSite.Console.Address.ToString());
+        await window.SignInFirstAsync(account);
+        return window;
+    }
+
+    /// <param name="account">The result of <c>holdfast console password</c>.</param>
+    public static async Task SignInFirstAsync(this Window window, JsonElement account)
+    {
+        var password = Guid.NewGuid().ToString();
         await window.LoadAsync("/");
         await FillAsync("username", "admin");
         await FillAsync("password", account.GetProperty("oneTimePassword").GetString()!);
@@ -21,7 +29,6 @@ internal static class ConsoleSession
         await FillAsync("new-password-again", password);
         await window.PressAsync("Sign in");
         await window.HeadingAsync("Overview");
-        return window;
 
         Task FillAsync(string field, string value) => window.Page.Locator($"input[name={field}]").FillAsync(value);
     }

@@ -61,7 +61,7 @@ internal static class LargeSite
         $"roles:\n  role-{number}:\n    resources:\n"
         + "      main: { type: process, command: [sleep, infinity], user: nobody }";
 
-    private static string Policy() =>
+    public static string Policy() =>
         "kind: Policy\nname: bench\nuser: root\nvaults: [bench]\nschedule: on-demand\nitems:\n"
         + string.Concat(Enumerable.Range(1, 20).Select(number => $"  - directory: /items/{number}\n"));
 

@@ -56,9 +56,7 @@ internal static class PageTimes
 
     private static readonly string[] DetailPages =
     [
-        "/roles/role-1",
         "/jobs/job-1",
-        "/nodes/a",
         "/vaults/bench",
         "/items?id=directory:/items/1",
         "/policies/bench",
@@ -90,7 +88,7 @@ internal static class PageTimes
             WriteLine(
                 $"{roles} roles and {snapshots} snapshots, set up in {Stopwatch.GetElapsedTime(started).TotalSeconds:0} s\n"
             );
-            return await PrintTableAsync(window.Page, [.. paths, .. DetailPages]) < TargetMs ? 0 : 1;
+            return await PrintTableAsync(window.Page, [.. paths, "/roles/role-1", "/nodes/a"]);
         }
         finally
         {
@@ -98,7 +96,7 @@ internal static class PageTimes
         }
     }
 
-    private static async Task<List<string>> ListPagesAsync(IPage page)
+    public static async Task<List<string>> ListPagesAsync(IPage page)
     {
         List<string> paths = ["/"];
         foreach (var task in await page.Locator("nav[aria-label=Tasks] a").AllAsync())
@@ -111,13 +109,13 @@ internal static class PageTimes
         return paths;
     }
 
-    /// <returns>The largest median.</returns>
-    private static async Task<double> PrintTableAsync(IPage page, string[] paths)
+    /// <returns>The exit code.</returns>
+    public static async Task<int> PrintTableAsync(IPage page, IEnumerable<string> paths)
     {
         await page.AddInitScriptAsync($"{{ {Instrument} }}");
         WriteLine("| Page | Median ms | Worst ms | Slowest request of the median run |\n| --- | --: | --: | --- |");
         List<double> medians = [];
-        foreach (var path in paths)
+        foreach (var path in paths.Concat(DetailPages))
             medians.Add(await PrintRowAsync(page, path, () => LoadAsync(page, path)));
         medians.Add(await PrintRowAsync(page, "Search", () => SearchAsync(page)));
         await LoadAsync(page, "/restore?text=items");
@@ -130,7 +128,7 @@ internal static class PageTimes
         WriteLine(
             $"\n{medians.Count(median => median < TargetMs)} of {medians.Count} medians are below {TargetMs} ms."
         );
-        return medians.Max();
+        return medians.Max() < TargetMs ? 0 : 1;
     }
 
     private static async Task<double> PrintRowAsync(IPage page, string name, Func<Task<double>> measure)

@@ -82,22 +82,7 @@ internal sealed class AgedMeasurement(string holdfast, string restic, string dir
     {
         using var cluster = new TrialCluster(holdfast);
         cluster.SignIn();
-        var jobs = Enumerable
-            .Range(0, AgedVault.Items)
-            .Select(item =>
-                $"kind: Job\nname: job-{item}\nrun: backup\nschedule: on-demand\nuser: {Environment.UserName}\n"
-                + $"vault: {Vault}\npassword-file: {PasswordFile}\npaths: [/items/{item}]"
-            );
-        cluster.Command("vault", "set", "aged", $"location={Vault}", $"passwordFile={PasswordFile}");
-        var file = Path.Join(directory, "jobs.yaml");
-        foreach (var batch in jobs.Chunk(50))
-        {
-            File.WriteAllText(file, string.Join("\n---\n", batch));
-            cluster.Command("apply", "-f", file);
-        }
-
-        cluster.WaitFor("vaults", vaults => (int?)vaults[0]?["snapshots"] > generated);
-        cluster.WaitFor("overview", overview => (int?)overview["coverage"]?["items"] >= AgedVault.Items);
+        cluster.AddAgedVault("aged", Vault, PasswordFile, generated + 1);
         var files = $"snapshots/{snapshot}/files?vault=aged&path={Uri.EscapeDataString(source)}";
         Print("console: directory", Repeat(() => cluster.Measure(files)));
         Print("console: snapshots", Repeat(() => cluster.Measure("snapshots?vault=aged")));

@@ -25,6 +25,8 @@ internal sealed class TrialCluster : IDisposable
         _process.BeginOutputReadLine();
     }
 
+    public Uri Address => new(_http.BaseAddress!, "/");
+
     public void SignIn()
     {
         WaitFor("session/options", _ => true);
@@ -38,6 +40,30 @@ internal sealed class TrialCluster : IDisposable
         var output = command.StandardOutput.ReadToEnd();
         command.WaitForExit();
         return command.ExitCode == 0 ? output : throw new InvalidOperationException($"{arguments[0]} failed: {output}");
+    }
+
+    public void Apply(string yaml)
+    {
+        var file = Path.Join(_state.FullName, "applied.yaml");
+        File.WriteAllText(file, yaml);
+        Command("apply", "-f", file);
+    }
+
+    /// <summary>Registers an <see cref="AgedVault"/> with a job for each item, and waits for its catalog.</summary>
+    public void AddAgedVault(string name, string vault, string passwordFile, int snapshots)
+    {
+        var jobs = Enumerable
+            .Range(0, AgedVault.Items)
+            .Select(item =>
+                $"kind: Job\nname: job-{item}\nrun: backup\nschedule: on-demand\nuser: {Environment.UserName}\n"
+                + $"vault: {vault}\npassword-file: {passwordFile}\npaths: [/items/{item}]"
+            );
+        Command("vault", "set", name, $"location={vault}", $"passwordFile={passwordFile}");
+        foreach (var batch in jobs.Chunk(50))
+            Apply(string.Join("\n---\n", batch));
+
+        WaitFor("vaults", vaults => (int?)vaults[0]?["snapshots"] >= snapshots);
+        WaitFor("overview", overview => (int?)overview["coverage"]?["items"] >= AgedVault.Items);
     }
 
     public void WaitFor(string route, Func<JsonNode, bool> condition)
