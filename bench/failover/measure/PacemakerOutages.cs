@@ -47,7 +47,17 @@ internal static class PacemakerOutages
 
             var outage = Outage.Longest(prober.Probes, started, BootClock.Now)!.Value.Duration;
             var (profile, outageMs) = ($"{Pacemaker.Name} {pacemaker.Timing}", Math.Round(outage.TotalMilliseconds, 1));
-            Console.WriteLine(JsonSerializer.Serialize(new { profile, fault, role = "echo", outageMs }));
+            Console.WriteLine(
+                JsonSerializer.Serialize(
+                    new
+                    {
+                        profile,
+                        fault,
+                        role = "echo",
+                        outageMs,
+                    }
+                )
+            );
         }
     }
 }
