@@ -355,6 +355,7 @@ public sealed class VaultWorkerTests(WorkerFolder folder) : IClassFixture<Worker
 
         Assert.False(result.Completed);
         Assert.Equal(ErrorClass.Permanent, result.Error);
+        Assert.Contains("failed verification: 1 of 1 file did not restore;", result.Reason, StringComparison.Ordinal);
         Assert.Empty(Directory.EnumerateFileSystemEntries(own.Folder.In("scratch")));
     }
 

@@ -162,7 +162,7 @@ internal sealed class ProofWorker(TimeProvider time) : Worker<ProofJob>(ProofJob
                 Completed: false,
                 found.Files == 0
                     ? $"{what} has no files to verify"
-                    : $"{what} failed verification: {found.Failures} failed, {found.SourceDiffers} differ from their source; see the job's log",
+                    : $"{what} failed verification: {string.Join(", and ", FaultsOf(found))}; see the job's log",
                 ErrorClass.Permanent,
                 Figures: figures,
                 Proved: snapshot.LastingId
@@ -225,6 +225,18 @@ internal sealed class ProofWorker(TimeProvider time) : Worker<ProofJob>(ProofJob
                 Figures: figures,
                 Proved: tested.LastingId
             );
+    }
+
+    private static IEnumerable<string> FaultsOf(SnapshotEvidence found)
+    {
+        // One bad file counts as several errors, so files are the better measure.
+        if (found.VerifiedFiles != found.Files)
+            yield return $"{found.Files - found.VerifiedFiles} of {Plural.Of(found.Files, "file")} did not restore";
+        else if (found.Failures > 0)
+            yield return $"the restore had {Plural.Of(found.Failures, "error")}";
+        if (found.SourceDiffers > 0)
+            yield return Plural.Of(found.SourceDiffers, "file differs", "files differ")
+                + " from a source whose metadata is unchanged";
     }
 
     private ImmutableSortedDictionary<string, long> FiguresOf(Snapshot snapshot, long begun) =>
