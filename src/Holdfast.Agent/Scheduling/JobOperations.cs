@@ -200,9 +200,14 @@ internal sealed class JobOperations(LocalNode local, ClusterOperations operation
     }
 
     private static string? WhyHeld(ClusterView view, RoleName job) =>
-        view.Roles.TryGetValue(job, out var role) && role.Value.Desired == DesiredState.Offline ? "disabled until its role is started"
+        view.Roles.TryGetValue(job, out var role) && role.Value.Desired == DesiredState.Offline ? Disabled(role.Value)
         : view.Ledgers.TryGetValue(job, out var ledger) && ledger.Value.Hold is not null ? "paused until it is resumed"
         : null;
+
+    private static string Disabled(RoleSpec job) =>
+        PolicyJobKeys.JobOf(job)?.Text(PolicyJobKeys.Policy) is { } policy
+            ? $"disabled (if policy {policy} is suspended, resume it; otherwise run 'holdfast role start {job.Name}')"
+            : $"disabled (enable it with 'holdfast role start {job.Name}')";
 
     private static NodeName? OwnerOf(ClusterView view, RoleName job) =>
         view.Placements.TryGetValue(job, out var placement) && placement.Value is { Phase: PlacementPhase.Assigned, Owner: { } node } ? node : null;
@@ -211,10 +216,7 @@ internal sealed class JobOperations(LocalNode local, ClusterOperations operation
     {
         var role = view.Roles[job].Value;
         if (ClusterStop.Covers(view, job)) return "the cluster is stopped (start it with 'holdfast cluster start')";
-        if (role.Desired == DesiredState.Offline)
-            return PolicyJobKeys.JobOf(role)?.Text(PolicyJobKeys.Policy) is { } policy
-                ? $"disabled (if policy {policy} is suspended, resume it; otherwise run 'holdfast role start {job}')"
-                : $"disabled (enable it with 'holdfast role start {job}')";
+        if (role.Desired == DesiredState.Offline) return Disabled(role);
         if (view.Placements.TryGetValue(job, out var placement) && placement.Value.Phase == PlacementPhase.Failed) return "not assigned to a node: its role failed";
         if (role.Affinity.FirstOrDefault(other => other.Required) is { } company && (!view.Placements.TryGetValue(company.Role, out var there) || there.Value.IsFree)) return $"colocated role {company.Role} has no owner";
         return role.PossibleOwners.IsEmpty ? "not assigned to a node" : $"not assigned to a node; it can run only on {string.Join(", ", role.PossibleOwners)}";

@@ -20,11 +20,7 @@ public sealed class ProtectionStatusTests(DevService dev)
         await dev.Admin.PostAsync("apply", policy);
         try
         {
-            var job = (await dev.Admin.GetAsync("jobs"))
-                .EnumerateArray()
-                .Where(known => known.Text("kind") == "backup")
-                .Select(known => known.Text("name")!)
-                .Single(name => name.StartsWith("watched-", StringComparison.Ordinal));
+            var job = await BackupJobAsync();
             await dev.RunAsync(0, ["policy", "run", "watched", data, "--wait"]);
             Assert.Contains($"[watched: {data}]", await dev.RunAsync(0, ["logs", "watched"]));
             await WaitForItemAsync("met");
@@ -43,6 +39,29 @@ public sealed class ProtectionStatusTests(DevService dev)
             Assert.Matches(@"running, \d+ failed", await dev.RunAsync(0, ["status"]));
             using var again = new StringContent(Policy(data));
             Assert.Contains("does not exist on", (await dev.Admin.PostAsync("apply?dryRun=true", again)).ToString());
+        }
+        finally
+        {
+            (await dev.Admin.SendAsync(HttpMethod.Delete, "policies/watched")).Dispose();
+        }
+    }
+
+    [Fact]
+    [Slow]
+    public async Task The_job_of_a_suspended_policy_names_that_policy_wherever_it_explains_its_wait()
+    {
+        const string Advice = "if policy watched is suspended, resume it";
+        await using var vault = await KnownVault.CreateAsync(dev, "watched");
+        var data = Directory.CreateDirectory(Path.Join(vault.Folder, "data")).FullName;
+        using var policy = new StringContent(Policy(data) + "\nsuspended: true");
+        await dev.Admin.PostAsync("apply", policy);
+        try
+        {
+            var job = await BackupJobAsync();
+
+            await dev.Admin.WaitForAsync($"jobs/{job}", detail => detail.GetRawText().Contains(Advice));
+            Assert.Contains(Advice, (await dev.Admin.GetAsync($"jobs/{job}/calendar")).GetRawText());
+            Assert.Contains(Advice, await dev.RunAsync(0, ["job", "run", job]));
         }
         finally
         {
@@ -152,6 +171,13 @@ public sealed class ProtectionStatusTests(DevService dev)
         await WaitForPolicyAsync("active");
         await dev.Admin.WaitForAsync(Alerts, page => page.GetProperty("items").GetArrayLength() == 0);
     }
+
+    private async Task<string> BackupJobAsync() =>
+        (await dev.Admin.GetAsync("jobs"))
+            .EnumerateArray()
+            .Where(known => known.Text("kind") == "backup")
+            .Select(known => known.Text("name")!)
+            .Single(name => name.StartsWith("watched-", StringComparison.Ordinal));
 
     private async Task PauseAndResumeAsync(string job)
     {
