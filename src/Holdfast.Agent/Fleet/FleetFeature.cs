@@ -78,7 +78,7 @@ internal sealed class FleetFeature(NodeContext node, VaultFeature vaults, Sealed
             "See its role in 'holdfast cluster status'."
         );
 
-    private static async Task SendAsync(HttpContext http, HttpClient client, string url)
+    internal static async Task SendAsync(HttpContext http, HttpClient client, string url)
     {
         var stop = http.RequestAborted;
         using var request = new HttpRequestMessage(new(http.Request.Method), url);
