@@ -1,3 +1,6 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Holdfast.Contracts.Coverage;
 using Holdfast.Management.Tests.Service;
 using Microsoft.Playwright;
 using static Microsoft.Playwright.Assertions;
@@ -94,6 +97,37 @@ public sealed class ItemPageTests(Browser browser) : IAsyncLifetime
         await Window.SeesAsync("Completed");
         await Window.Page.GoBackAsync();
         await Expect(Points.Locator("[data-label=Verified] time")).ToBeVisibleAsync();
+        Assert.Empty(Window.Faults);
+    }
+
+    [ConsoleFact]
+    [Slow]
+    public async Task The_timeline_draws_and_explains_a_log_its_gap_and_a_fork()
+    {
+        await _site.RunAsync("backup");
+        await Window.GoAsync("/items?kind=directory", "Items");
+        await Window.Page.GetByRole(AriaRole.Link, new() { Name = _site.Data }).ClickAsync();
+        await Expect(Points).ToHaveCountAsync(1);
+        var query = new Uri(Window.Page.Url).Query;
+        var item = JsonNode.Parse((await _site.Service.Admin.GetAsync($"coverage/item{query}")).GetRawText())!;
+        var start = TimeProvider.System.GetUtcNow().AddHours(-10);
+        LogPeriod[] logs = [new(start, start.AddHours(3), null), new(start.AddHours(3), start.AddHours(4), "<b>lost")];
+        TimelineFork[] forks = [new(start.AddHours(6), start.AddHours(8))];
+        item["lanes"]![0]!["points"]![0]!["time"] = start;
+        item["lanes"]![0]!["logs"] = JsonSerializer.SerializeToNode(logs, JsonSerializerOptions.Web);
+        item["forks"] = JsonSerializer.SerializeToNode(forks, JsonSerializerOptions.Web);
+        await Window.Page.RouteAsync("**/api/v1/coverage/item?*", route =>
+            route.FulfillAsync(new() { ContentType = "application/json", Body = item.ToJsonString() })
+        );
+
+        await Window.Page.ReloadAsync();
+
+        var timeline = Window.Control(AriaRole.Group, "Timeline");
+        foreach (var period in (string[])["log", "gap", "fork"])
+            await Expect(timeline.Locator($".timeline-lane .timeline-period.{period}")).ToBeVisibleAsync();
+        await Expect(timeline.GetByText("Gap in the log from")).ToContainTextAsync("<b>lost");
+        await Expect(timeline).ToContainTextAsync("a recovery went back to");
+        await Window.CheckPageAsync("item-log");
         Assert.Empty(Window.Faults);
     }
 
