@@ -67,15 +67,24 @@ internal static class AgedVault
             Size = (ulong)content.Sum(blob => blob.ContentLength),
             Content = Array.ConvertAll(content, blob => blob.Id),
         };
+        var items = await SaveDirectoryAsync(vault, "items", await SaveDirectoryAsync(vault, $"{item}", file));
         Snapshot snapshot = new()
         {
             Time = time,
-            Tree = (await new Tree([file]).SaveAsync(vault, default)).Id,
+            Tree = (await new Tree([items]).SaveAsync(vault, default)).Id,
             Hostname = $"job-{item}",
             Paths = [$"/items/{item}"],
         };
         return (await SnapshotFiles.SaveAsync(vault, snapshot, default)).Id;
     }
+
+    private static async Task<Node> SaveDirectoryAsync(VaultRepository vault, string name, Node entry) =>
+        new()
+        {
+            Name = name,
+            Type = NodeType.Directory,
+            Subtree = (await new Tree([entry]).SaveAsync(vault, default)).Id,
+        };
 
     private static BlobId NewId(Random random)
     {
