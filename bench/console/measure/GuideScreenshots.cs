@@ -40,9 +40,10 @@ internal sealed class GuideScreenshots(DemoSite site, Window window)
         await SaveAsync("find-a-file", Page.GetByRole(AriaRole.Region, new() { Name = "In vault" }));
 
         await Page.SetViewportSizeAsync(1280, 900);
-        await window.GoAsync("/items?kind=directory", "Items");
-        await Expect(Page.Locator("[data-label=RPO] .badge.tone-ok")).ToHaveCountAsync(3);
-        await Expect(Page.Locator(".backup-days")).ToHaveCountAsync(3);
+        await window.GoAsync("/items?status=protected", "Items");
+        await Expect(Page.Locator("td[data-label=RPO]")).ToHaveCountAsync(4);
+        await Expect(Page.Locator("[data-label=RPO] .badge:not(.tone-ok)")).ToHaveCountAsync(0);
+        await Expect(Page.Locator(".backup-days").First).ToBeVisibleAsync();
         await SaveAsync("protected-items", Page.GetByLabel("Items, table"));
     }
 
