@@ -188,7 +188,8 @@ public sealed class EtcdFailoverTests : IAsyncLifetime
 
         await Assert.ThrowsAsync<StoreUnavailableException>(() => _store.ReadAsync("", Limit));
         await Assert.ThrowsAsync<StoreUnavailableException>(watcher.NextChangeAsync);
-        var commit = await _store.CommitAsync(Transactions.Put("a", "2"), Limit);
+        // A commit that timed out can still take effect after the last one below, so it writes another key.
+        var commit = await _store.CommitAsync(Transactions.Put("b", "2"), Limit);
 
         Assert.IsType<CommitOutcome.Unknown>(commit);
 

@@ -144,7 +144,8 @@ public sealed class PostgresFailoverTests : IAsyncLifetime
 
         var pending = store.CommitAsync(Transactions.Put("a", "2"), None);
         await Wait.UntilAsync(async () => await _server.QueryAsync("SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'SyncRep'") is 1L);
-        Assert.IsType<CommitOutcome.Unknown>(await hasty.CommitAsync(Transactions.Put("a", "3"), None));
+        // A commit that timed out can still take effect after the read below, so it writes another key.
+        Assert.IsType<CommitOutcome.Unknown>(await hasty.CommitAsync(Transactions.Put("b", "3"), None));
         await _server.QueryAsync("SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE wait_event = 'SyncRep'");
         var cancelled = Assert.IsType<CommitOutcome.Unknown>(await pending);
         Assert.Contains("synchronous replication", cancelled.Reason, StringComparison.Ordinal);
@@ -154,6 +155,7 @@ public sealed class PostgresFailoverTests : IAsyncLifetime
         await Wait.UntilAsync(async () => await _server.QueryAsync("SELECT count(*) FROM pg_stat_replication WHERE sync_state = 'sync'") is 1L);
         var after = await store.ReadAsync("a", None);
         Assert.True(after.Revision > written); // Unknown is what it was: it had been written.
+        Assert.Equal("2", after.Records["a"].Value.Text());
         await store.MustCommitAsync(Transactions.Put("a", "4").If("a", after.Records["a"].Revision));
     }
 
