@@ -43,7 +43,7 @@ internal sealed class GuideScreenshots(DemoSite site, Window window)
         await window.GoAsync("/items?status=protected", "Items");
         await Expect(Page.Locator("td[data-label=RPO]")).ToHaveCountAsync(4);
         await Expect(Page.Locator("[data-label=RPO] .badge:not(.tone-ok)")).ToHaveCountAsync(0);
-        await Expect(Page.Locator(".backup-days").First).ToBeVisibleAsync();
+        await Expect(Page.Locator(".backup-days")).ToHaveCountAsync(4);
         await SaveAsync("protected-items", Page.GetByLabel("Items, table"));
     }
 
