@@ -21,6 +21,7 @@ internal sealed partial class DiskResource(ResourceContext context, string tag) 
 {
     private readonly DiskTools _tools = new(context);
     private readonly DiskLock _lock = new(context);
+    private ExtErrorWatch? _errors;
 
     private IDiskAttachment Attachment => field ??= DiskSource.Parse(Device) switch
     {
@@ -67,7 +68,7 @@ internal sealed partial class DiskResource(ResourceContext context, string tag) 
         {
             await ClaimAsync(header, path, ClaimState.Claimed, cancellationToken);
             await MountAsync(header, path, fileSystem, new(Target, Options(fileSystem), tag), cancellationToken);
-            FindMount();
+            _errors = FindMount() is { } mount ? WatchErrors(mount) : null;
         }
         finally
         {
@@ -105,9 +106,15 @@ internal sealed partial class DiskResource(ResourceContext context, string tag) 
         : FindMount() is not { } mount ? $"{Target} is no longer mounted"
         : Attachment.Check() is { } unreachable ? unreachable
         : await _lock.CheckAsync(mount.Device, cancellationToken) is { } taken ? taken
-        : mount.IsReadOnly && !Options("").Split(',').Contains("ro") ? $"the kernel remounted {Target} read-only; the disk or file system may be damaged"
+        : HasBecomeReadOnly(mount) ? $"the kernel remounted {Target} read-only; the disk or file system may be damaged"
         : mount.FileSystem == "xfs" && IsShutDown() ? $"the kernel shut {Target} down after an error of its disk"
         : null;
+
+    private bool HasBecomeReadOnly(MountedFileSystem mount) =>
+        !Options("").Split(',').Contains("ro")
+        && (mount.IsReadOnly || (_errors ??= WatchErrors(mount)).RefusesWrites(mount));
+
+    private ExtErrorWatch WatchErrors(MountedFileSystem mount) => new(mount, Options(mount.FileSystem));
 
     // XFS stays mounted for writing after it has given up.
     private bool IsShutDown() =>
