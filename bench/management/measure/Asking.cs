@@ -32,8 +32,12 @@ internal sealed class Asking(RepositoryDatabase database)
         await OperationsAsync("state, node and kind", _ => new(State: "failed", Node: Any("node-", 5), Kind: "backup"));
         await OperationsAsync("no match (kind and node)", _ => new(Kind: "check", Node: "node-9"));
         await OperationsAsync("no match in the most common state", _ => new(State: "completed", Node: "node-9"));
-        await OperationsAsync("verifications by item and policy", _ => new(Kind: "proof", Policy: Any("policy-", 10), Thing: Any("thing-", 200)));
-        await AskAsync("operations: one by its id", async i => await database.Operations.FindAsync($"job-{i % 200}:r{i * 1000}", default) is null ? 0 : 1);
+        await OperationsAsync(
+            "verifications by item and policy",
+            i => new(Kind: "proof", Policy: $"policy-{i % 10}", Thing: $"thing-{150 + (i % 20)}"));
+        await AskAsync(
+            "operations: one by its id",
+            async i => await database.Operations.FindAsync($"job-{i % 200}:r{i * 1001}", default) is null ? 0 : 1);
         await AskAsync("operations: count of a day by state", async _ => (await database.Operations.CountAsync(newest.AddDays(-1), default)).Count);
         await EventsAsync("all", _ => new());
         await EventsAsync("kind", _ => new("resource.failed"));
@@ -53,7 +57,8 @@ internal sealed class Asking(RepositoryDatabase database)
         await AskAsync("alerts: rule and severity", async _ => (await database.Alerts.ListAsync(new(Rule: Any("rule-", 12), Severity: "critical"), default)).Items.Length);
         await AskAsync("snapshots: vault", async _ => (await database.Snapshots.ListAsync(new(Any("/srv/vault-", 4)), default)).Items.Length);
         await AskAsync("snapshots: host", async _ => (await database.Snapshots.ListAsync(new(Host: Any("job-", 200)), default)).Items.Length);
-        await AskAsync("snapshots: thing and vault", async _ => (await database.Snapshots.ListAsync(new(Any("/srv/vault-", 4), Any("thing-", 200)), default)).Items.Length);
+        await AskAsync("snapshots: thing and vault", async i =>
+            (await database.Snapshots.ListAsync(new($"/srv/vault-{i % 4}", $"thing-{i % 200}"), default)).Items.Length);
         await AskAsync("vaults", async _ => (await database.Vaults.ListAsync(default)).Length);
         await AskAsync("chart of a day, one job", async _ => (await database.Samples.ReadAsync(Chart.Throughput, newest.AddDays(-1), newest, Any("job-", 200), default)).Sum(line => line.Points.Length));
         await AskAsync("chart of a year, all jobs", async _ => (await database.Samples.ReadAsync(Chart.Throughput, newest.AddDays(-365), newest, null, default)).Sum(line => line.Points.Length));
