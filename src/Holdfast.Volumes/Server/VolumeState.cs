@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using Holdfast.Linux.Fuse;
+using Holdfast.Linux.Mounts;
 using Holdfast.Linux.Native;
 
 namespace Holdfast.Volumes.Server;
@@ -104,12 +105,8 @@ internal sealed class VolumeState : IDisposable
     }
 
     // Without /sys it is unknown, and the default is assumed.
-    private static bool LacksJournal(LibC.Statx root)
-    {
-        var device = Path.GetFileName(new FileInfo($"/sys/dev/block/{root.DeviceMajor}:{root.DeviceMinor}").LinkTarget);
-        var task = $"/sys/fs/ext4/{device}/journal_task";
-        return File.Exists(task) && File.ReadAllText(task).StartsWith("<none>", StringComparison.Ordinal);
-    }
+    private static bool LacksJournal(LibC.Statx root) =>
+        new ExtStatus($"{root.DeviceMajor}:{root.DeviceMinor}").LacksJournal();
 
     private static BackingHandle OpenPrivateDirectory(BackingHandle parent, byte[] name)
     {

@@ -4,7 +4,7 @@ using Holdfast.Linux.Mounts;
 
 namespace Holdfast.Agent.Tests.Resources;
 
-/// <summary>Has the kernel raise real errors in ext4 file systems on loop devices.</summary>
+/// <summary>Has the kernel raise real errors in file systems on loop devices.</summary>
 [Collection(MountsAlone.Name)]
 [Tier(Tier.Integration), Area(Area.Resources)]
 public sealed class DiskErrorTests
@@ -55,7 +55,7 @@ public sealed class DiskErrorTests
         await using var leash = new FakeLeash { IsReal = true };
         await Create(disk, leash, "fsck: never").OnlineAsync(None);
         var healthy = MountTable.At(disk.Target)!;
-        var watch = new ExtErrorWatch(healthy, "errors=remount-ro");
+        var watch = new FileSystemErrorWatch(healthy, "errors=remount-ro");
         Assert.False(watch.RefusesWrites(healthy));
 
         await RaiseErrorAsync(disk);
@@ -71,7 +71,24 @@ public sealed class DiskErrorTests
     {
         var mount = new MountedFileSystem("1", "0:0", "/srv", "ext4", "/dev/sda", false, false) { Options = options };
 
-        Assert.Equal(refuses, new ExtErrorWatch(mount, "errors=remount-ro").RefusesWrites(mount));
+        Assert.Equal(refuses, new FileSystemErrorWatch(mount, "errors=remount-ro").RefusesWrites(mount));
+    }
+
+    [RootFact]
+    public async Task An_xfs_that_the_kernel_has_shut_down_fails()
+    {
+        await using var disk = await DiskImage.CreateAsync();
+        await DiskImage.RequireAsync("truncate", "--size", "300M", disk.Image); // The smallest XFS.
+        await DiskImage.RequireAsync("losetup", "--set-capacity", disk.Device);
+        await DiskImage.RequireAsync("mkfs.xfs", "-q", "-f", disk.Device);
+        await using var leash = new FakeLeash { IsReal = true };
+        var resource = Create(disk, leash, "fsck: never");
+        await resource.OnlineAsync(None);
+        Assert.Null(await resource.CheckAsync(None));
+
+        await DiskImage.RequireAsync("xfs_io", "-x", "-c", "shutdown", disk.Target);
+
+        Assert.Contains("the kernel shut", await resource.CheckAsync(None), StringComparison.Ordinal);
     }
 
     private static IResource Create(DiskImage disk, FakeLeash leash, string property) =>

@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using System.Runtime.InteropServices;
 using Holdfast.Agent.Local;
 using Holdfast.Agent.Resources.Drbd;
 using Holdfast.Cluster;
@@ -8,7 +7,6 @@ using Holdfast.Configuration;
 using Holdfast.Contracts.Disks;
 using Holdfast.Leash.Protocol;
 using Holdfast.Linux.Mounts;
-using Holdfast.Linux.Native;
 using Microsoft.Extensions.Logging;
 
 namespace Holdfast.Agent.Resources.Disks;
@@ -21,7 +19,7 @@ internal sealed partial class DiskResource(ResourceContext context, string tag) 
 {
     private readonly DiskTools _tools = new(context);
     private readonly DiskLock _lock = new(context);
-    private ExtErrorWatch? _errors;
+    private FileSystemErrorWatch? _errors;
 
     private IDiskAttachment Attachment => field ??= DiskSource.Parse(Device) switch
     {
@@ -107,19 +105,14 @@ internal sealed partial class DiskResource(ResourceContext context, string tag) 
         : Attachment.Check() is { } unreachable ? unreachable
         : await _lock.CheckAsync(mount.Device, cancellationToken) is { } taken ? taken
         : HasBecomeReadOnly(mount) ? $"the kernel remounted {Target} read-only; the disk or file system may be damaged"
-        : mount.FileSystem == "xfs" && IsShutDown() ? $"the kernel shut {Target} down after an error of its disk"
+        : FileSystemErrorWatch.IsShutDown(mount) ? $"the kernel shut {Target} down after an error of its disk"
         : null;
 
     private bool HasBecomeReadOnly(MountedFileSystem mount) =>
         !Options("").Split(',').Contains("ro")
         && (mount.IsReadOnly || (_errors ??= WatchErrors(mount)).RefusesWrites(mount));
 
-    private ExtErrorWatch WatchErrors(MountedFileSystem mount) => new(mount, Options(mount.FileSystem));
-
-    // XFS stays mounted for writing after it has given up.
-    private bool IsShutDown() =>
-        LibC.statx(LibC.AtCurrentDirectory, Target, 0, LibC.BasicStats, out _) != 0
-        && Marshal.GetLastPInvokeError() == Errno.InputOutput;
+    private FileSystemErrorWatch WatchErrors(MountedFileSystem mount) => new(mount, Options(mount.FileSystem));
 
     private async Task<DeviceClaim> IdentifyAsync(DiskHeader header, string path, CancellationToken stop) =>
         new(context.Role.Name, context.Resource.Name, Device, await DeviceIdReader.ReadAsync(path, header, stop));
