@@ -14,6 +14,7 @@ internal sealed class TestRun(string name, RunOptions options, bool isLong)
         "Management",
         "Blocks",
         "Simulation",
+        "Protection",
         "Leash",
         "Volumes",
     ];
