@@ -126,9 +126,11 @@ public sealed class BusyDiskTests(ThreeNodesWithDisk lab) : IClassFixture<ThreeN
     [ClusterFact]
     public async Task A_program_that_writes_beside_its_disk_is_reported_until_that_is_accepted()
     {
+        // It opens its file after the agent's first check, so a later check has to find it.
         const string Drifting =
-            "cd /srv/orders; test $HOLDFAST_NODE = a || cd /var/lib; exec 7>>data; cd /; exec sleep infinity";
+            "sleep 1; cd /srv/orders; test $HOLDFAST_NODE = a || cd /var/lib; exec 7>>data; cd /; exec sleep infinity";
         await StartAsync(server: Drifting);
+        await lab.UntilAsync(() => IsRecordedAsync(), "the server is known to use its disk");
 
         await Cluster.CommandAsync(A, "role", "move", "orders", "--to", "b", "--wait");
 
@@ -136,6 +138,11 @@ public sealed class BusyDiskTests(ThreeNodesWithDisk lab) : IClassFixture<ThreeN
         Assert.Equal("online", (await Cluster.RoleAsync(A, "orders")).Text("state"));
         await Cluster.CommandAsync(A, "resource", "accept-data", "orders", "server", "--yes");
         Assert.False(await IsReportedAsync());
+
+        async Task<bool> IsRecordedAsync() =>
+            (await A.ShellAsync("holdfast cluster backup /run/test.backup --force; cat /run/test.backup")).Contains(
+                "\"data/orders/server\""
+            );
 
         async Task<bool> IsReportedAsync() =>
             (await Cluster.RoleAsync(A, "orders")).ToString().Contains("on node b it writes to /var/lib");
