@@ -21,6 +21,9 @@ public sealed class BackupCallerTests(FleetSite site, WorkerFolder folder)
           if [ -L "$path" ]; then cp -P "$path" .
           elif [ -d "$path" ]; then mkdir ".$path"; mount --bind "$path" ".$path"; fi
         done
+        for file in "$1" "$2"; do # The program and its assembly may be below /var, which is empty here.
+          if [ -f "$file" ] && [ ! -e ".$file" ]; then mount --mkdir --bind "${file%/*}" ".${file%/*}"; fi
+        done
         exec chroot . setpriv --bounding-set -dac_override,-dac_read_search --inh-caps -all "$@"
         """;
 
