@@ -40,12 +40,16 @@ internal sealed class TestLink : IDisposable
 
         public long Received => Interlocked.Read(ref _received);
 
+        /// <summary>Gets or sets a task that must complete before this side receives anything more.</summary>
+        public Task Pause { get; set; } = Task.CompletedTask;
+
         public override async ValueTask<int> ReadAsync(
             Memory<byte> buffer,
             CancellationToken cancellationToken = default
         )
         {
             var length = await pipe.ReadAsync(buffer, cancellationToken);
+            await Pause.WaitAsync(cancellationToken);
             if (link.Delivered >= link.DropAfter)
             {
                 link._dropping.TrySetResult();

@@ -161,6 +161,10 @@ public sealed class WireFuzzTests
                 operation.Origin = null;
             var batch = new Wire.Operations { Items = { operation } }.ToByteArray();
 
+            // The server must not refuse a request that is still being written. HttpClient can then send data after it
+            // has reset the stream, for which Kestrel closes the connection.
+            var written = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            served.Link.Server.Pause = written.Task;
             using var call = served.Connection.Invoker.AsyncClientStreamingCall(Frame.Apply, null, default);
             var data = round % 2 == 0 ? Damage(content, random) : content;
             await ClientConnection.CompleteAsync(
@@ -172,6 +176,7 @@ public sealed class WireFuzzTests
                     new(Frame.End, default),
                 ]
             );
+            written.SetResult();
             try
             {
                 applied += (await call.ResponseAsync.WaitAsync(Wait.Limit)).Items.Count(result => result.Outcome == 0);
