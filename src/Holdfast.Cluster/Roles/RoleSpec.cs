@@ -149,7 +149,7 @@ public sealed record RoleSpec
 
 #if HOLDFAST_NEXT_FORMAT // A key that only the next build of the tests has.
     /// <summary>Gets what it is for, in the words of who declared it; null when they said nothing.</summary>
-    [Upgrades.SinceFormat(6)]
+    [Upgrades.SinceFormat(7)]
     public string? Purpose { get; init; }
 #endif
 

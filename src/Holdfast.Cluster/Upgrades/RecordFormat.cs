@@ -11,9 +11,9 @@ public static class RecordFormat
 
     /// <summary>The newest that this build reads and writes. It also reads every older one.</summary>
 #if HOLDFAST_NEXT_FORMAT // A build of the tests: the one after this.
-    public const int Newest = 6;
+    public const int Newest = 7;
 #else
-    public const int Newest = 5;
+    public const int Newest = 6;
 #endif
 
     /// <summary>Refuses what nodes that read no more than the cluster's format could not read.</summary>
