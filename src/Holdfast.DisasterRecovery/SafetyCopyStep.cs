@@ -18,7 +18,7 @@ internal static class SafetyCopyStep
             null
         );
 
-    /// <summary>Adds a safety copy of each disk that holds data to a plan, or a warning that says why there is none.</summary>
+    /// <summary>Adds a safety copy of each disk that holds data to a plan. One that cannot be saved blocks it.</summary>
     /// <param name="disks">Each with a name that is unique in the plan.</param>
     public static async Task<RecoveryPlan> AddAsync(
         DisasterRecoveryContext context,
@@ -31,11 +31,18 @@ internal static class SafetyCopyStep
         var used = disks.Where(one => !one.Disk.IsBlank || one.Disk.Content is not null).ToList();
         if (plan.Blockers.Count > 0 || used.Count == 0)
             return plan;
-        var space = options.ContainsKey(SkipOption.Name)
-            ? new VaultSpace($"--{SkipOption.Name} is given")
-            : await VaultSpace.ProbeAsync(context, cancellationToken);
-        return Add(plan, used, space);
+        if (!options.ContainsKey(SkipOption.Name))
+            return Add(plan, used, await VaultSpace.ProbeAsync(context, cancellationToken));
+        var losses = used.Select(one =>
+            $"The contents of the disk for {one.Item} are lost. No safety copy is saved, because --{SkipOption.Name} is given."
+        );
+        return plan with { Warnings = [.. plan.Warnings, .. losses] };
     }
+
+    /// <summary>The blocker for a disk that would be erased without its safety copy.</summary>
+    public static string BlockerOf(string item, string why) =>
+        $"No safety copy of the disk for {item} can be saved, because {why}. "
+        + $"To erase the disk without one, add --{SkipOption.Name}.";
 
     /// <summary>The step for one disk, if the plan saves it. Put it between the disk's check and its first write.</summary>
     /// <param name="attach">Returns the disk's path.</param>
@@ -83,7 +90,7 @@ internal static class SafetyCopyStep
         VaultSpace space
     )
     {
-        var (parameters, warnings, saved) = (plan.Parameters.ToDictionary(), plan.Warnings.ToList(), 0L);
+        var (parameters, blockers, saved) = (plan.Parameters.ToDictionary(), plan.Blockers.ToList(), 0L);
         foreach (var (item, disk) in disks)
         {
             var why =
@@ -93,7 +100,7 @@ internal static class SafetyCopyStep
                 : space.Refusal;
             if (why is not null)
             {
-                warnings.Add($"The contents of the disk for {item} are lost. No safety copy is saved, because {why}.");
+                blockers.Add(BlockerOf(item, why));
                 continue;
             }
 
@@ -104,7 +111,7 @@ internal static class SafetyCopyStep
         return plan with
         {
             Parameters = parameters,
-            Warnings = warnings,
+            Blockers = blockers,
             EstimatedSeconds = plan.EstimatedSeconds + (saved / BytesPerSecond),
         };
     }

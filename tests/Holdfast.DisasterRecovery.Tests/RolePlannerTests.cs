@@ -103,13 +103,12 @@ public sealed class RolePlannerTests
     }
 
     [Theory]
-    [InlineData("--no-safety-copy")]
     [InlineData("the vault is full")]
     [InlineData("the disk is unreadable")]
     [InlineData("record format 3")]
-    public void A_plan_without_a_safety_copy_says_why_and_can_be_confirmed(string why)
+    public void A_plan_without_a_safety_copy_says_why_and_needs_the_option(string why)
     {
-        var facts = Facts(new(NoSafetyCopy: why == "--no-safety-copy"), [Run], Data);
+        var facts = Facts(new(), [Run], Data);
         var disk = facts.First;
         facts = why switch
         {
@@ -122,14 +121,29 @@ public sealed class RolePlannerTests
             _ => facts,
         };
 
-        var plan = RolePlanner.Plan(facts);
+        var plan = RolePlanner.Plan(facts with { Disks = [facts.First with { Options = new(NoSafetyCopy: true) }] });
+
+        Assert.Matches($"{why}.*--no-safety-copy", Assert.Single(RolePlanner.Plan(facts).Blockers));
+        Assert.Empty(plan.Blockers);
+        Assert.Single(plan.Warnings, text => text.Contains("cannot be undone", StringComparison.Ordinal));
+        Assert.Equal(why == "record format 3" ? null : false, RolePlanner.RecoveryOf(plan)?.Disks[0].WantsSafetyCopy);
+    }
+
+    [Fact]
+    public void A_blank_disk_needs_no_safety_copy()
+    {
+        var facts = Facts(new() { FileSystem = "ext4" }, [Run], Data);
+        var blank = new DiskFacts(Data.Device, 1 << 30) { IsBlank = true };
+
+        var plan = RolePlanner.Plan(
+            facts with
+            {
+                Space = new("the vault is full"),
+                Disks = [facts.First with { Targets = [("a", blank)] }],
+            }
+        );
 
         Assert.Empty(plan.Blockers);
-        Assert.Contains(
-            why,
-            Assert.Single(plan.Warnings, text => text.Contains("cannot be undone", StringComparison.Ordinal))
-        );
-        Assert.Equal(why == "record format 3" ? null : false, RolePlanner.RecoveryOf(plan)?.Disks[0].WantsSafetyCopy);
     }
 
     [Fact]

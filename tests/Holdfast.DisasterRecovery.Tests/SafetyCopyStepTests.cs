@@ -57,7 +57,7 @@ public sealed class SafetyCopyStepTests
     [InlineData("unreadable", "error", null, null)]
     [InlineData("read-only", null, "the vault is read-only", null)]
     [InlineData("could fill the vault", null, null, 99L)]
-    public void A_plan_says_why_it_saves_nothing(string why, string? readError, string? refusal, long? free)
+    public void A_disk_that_cannot_be_saved_blocks_the_plan(string why, string? readError, string? refusal, long? free)
     {
         var plan = SafetyCopyStep.Add(
             Plan,
@@ -65,7 +65,7 @@ public sealed class SafetyCopyStepTests
             new(refusal, free)
         );
 
-        Assert.Contains(why, Assert.Single(plan.Warnings));
+        Assert.Matches($"{why}.*--no-safety-copy", Assert.Single(plan.Blockers));
         Assert.Empty(plan.Parameters);
     }
 }

@@ -40,6 +40,8 @@ internal static class RolePlanner
             EstimatedSeconds = 0,
             Parameters = new Dictionary<string, string>(),
         };
+        if (plan.Blockers.Count == 0)
+            plan = plan with { Blockers = [.. SafetyBlockers(facts)] };
         if (plan.Blockers.Count > 0)
             return plan;
 
@@ -148,6 +150,15 @@ internal static class RolePlanner
             ? $"the disk is unreadable: {disk.Targets[0].Disk.ReadError}"
         : ReadsSameVault(facts, disk) ? facts.Space.Refusal
         : null;
+
+    // A blank disk has nothing to lose, and neither has one that the unfinished recovery has saved or written.
+    private static IEnumerable<string> SafetyBlockers(RoleFacts facts) =>
+        from disk in facts.Disks
+        where !disk.Options.NoSafetyCopy && disk.Held is null or { IsChanged: false, SafetyCopy: null }
+        where !disk.Targets.All(target => target.Disk is { IsBlank: true, Content: null })
+        let why = WhyNoSafetyCopy(facts, disk)
+        where why is not null
+        select SafetyCopyStep.BlockerOf(disk.Volume.Id, why);
 
     private static IEnumerable<string> SafetyWarnings(RoleFacts facts, List<WriteBackDisk> disks)
     {
