@@ -55,12 +55,15 @@ internal sealed class VaultRepair(
             await repair.RunAsync(plan, held, cancellationToken);
         }
 
-        if (apply && plan.LostBlobs > 0)
-            warn(
-                $"Data was lost: {Phrases.Count(plan.LostBlobs, "indexed blob is", "indexed blobs are")} in no pack. "
-                    + "Repair the snapshots next, which names the affected files."
-            );
-        return new(new(apply, found, [], DataLost: plan.LostBlobs > 0));
+        var failure =
+            apply && plan.LostBlobs > 0
+                ? Failure(
+                    DataLost,
+                    $"Data was lost: {Phrases.Count(plan.LostBlobs, "indexed blob is", "indexed blobs are")} in no pack.",
+                    "Repair the snapshots next, which names the affected files."
+                )
+                : null;
+        return new(new(apply, found, [], DataLost: plan.LostBlobs > 0), Failure: failure);
     }
 
     public async Task<RepairOutcome> PacksAsync(HashSet<BlobId> packs, CancellationToken cancellationToken)
@@ -78,7 +81,7 @@ internal sealed class VaultRepair(
                 && await vault.Backend.LengthAsync(new(VaultFileKind.Pack, pack.Pack.ToString()), cancellationToken)
                     is null
             )
-                failure = Warn(
+                failure = Failure(
                     "repair.pack-unknown",
                     $"The vault has no pack {pack.Pack}.",
                     "Check the ID with 'holdfast vault check'."
@@ -90,7 +93,7 @@ internal sealed class VaultRepair(
         if (apply && plan.Count > 0)
             await salvage.RunAsync(plan, held, cancellationToken);
         if (apply && plan.Sum(pack => pack.Damaged.Count) is > 0 and var lost)
-            failure = Warn(
+            failure = Failure(
                 DataLost,
                 $"Data was lost: {Phrases.Count(lost, "blob", "blobs")} could not be read.",
                 "Repair the snapshots next, which names the affected files."
@@ -142,7 +145,7 @@ internal sealed class VaultRepair(
 
         var failure =
             apply && changes.Count > 0
-                ? Warn(
+                ? Failure(
                     DataLost,
                     $"{Phrases.Count(changes.Count, "snapshot was", "snapshots were")} rewritten without the lost data.",
                     "The affected files are missing or corrupt there."
@@ -163,7 +166,7 @@ internal sealed class VaultRepair(
             .. inventory.Damaged.Select(file => DamagedSnapshot(file, remove.Contains(file))),
         ];
         var damageRemains = remove.Count < inventory.Damaged.Count;
-        if (damageRemains)
+        if (damageRemains && apply)
             failure ??= new(
                 ErrorKind.Conflict,
                 "repair.damage-remains",
@@ -174,11 +177,8 @@ internal sealed class VaultRepair(
         return new(new(apply, found, changes, DataLost: changes.Count > 0, unreadable), damageRemains, failure);
     }
 
-    private HoldfastException Warn(string code, string message, string hint)
-    {
-        warn($"{message} {hint}");
-        return new(ErrorKind.Conflict, code, message, hint);
-    }
+    private static HoldfastException Failure(string code, string message, string hint) =>
+        new(ErrorKind.Conflict, code, message, hint);
 
     private static string Unreadable(UnreadablePack pack) =>
         (
@@ -206,7 +206,7 @@ internal sealed class VaultRepair(
 }
 
 /// <summary>What a repair step did or would do.</summary>
-/// <param name="Failure">Fails a job, so that lost data raises an alert. The CLI has shown it as a warning.</param>
+/// <param name="Failure">Set if data was lost, or damage remains. It ends the command or job.</param>
 internal sealed record RepairOutcome(RepairLine Line, bool DamageRemains = false, HoldfastException? Failure = null)
 {
     public IEnumerable<string> Details =>

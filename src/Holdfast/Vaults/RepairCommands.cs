@@ -53,9 +53,12 @@ internal static class RepairCommands
 
     private static Option<bool> Apply() => new("--apply") { Description = "Apply the repair. Default: dry run." };
 
-    private static void Show(Invocation run, RepairOutcome outcome) =>
+    private static void Show(Invocation run, RepairOutcome outcome)
+    {
         run.Report.Result(outcome.Line, KeepingJson.Default.RepairLine, _ =>
         {
             foreach (var line in outcome.Details.Append(outcome.Summary)) run.Report.Line(line);
         });
+        if (outcome.Failure is { } failure) throw failure;
+    }
 }

@@ -27,9 +27,13 @@ internal static class UnlockCommand
                 }
 
                 var removed = await VaultLock.UnlockAsync(vault.Repository, run.Get(all), run.Surroundings.Time, cancellationToken);
-                foreach (var file in await VaultLock.FindUnreadableAsync(vault.Repository, cancellationToken))
-                    run.Report.Warn($"{file} cannot be read and was kept. When nothing is using the vault, add --remove-all.");
                 run.Report.Result(new UnlockLine(removed), KeepingJson.Default.UnlockLine, _ => run.Report.Info($"{Phrases.Count(removed, "lock was", "locks were")} removed."));
+                if ((await VaultLock.FindUnreadableAsync(vault.Repository, cancellationToken)).ToList() is [_, ..] kept)
+                {
+                    throw new HoldfastException(ErrorKind.Conflict, "vault.locked",
+                        $"{string.Join(", ", kept)} cannot be read and was kept.",
+                        "When nothing is using the vault, add --remove-all.");
+                }
             });
     }
 }
