@@ -26,7 +26,7 @@ needs_of() {
       backup)
         needs+=("${volume_needs[@]}" "${s3_needs[@]}" "${database_needs[@]}" "${disk_needs[@]}" "${machine_needs[@]}")
         needs+=(sqlite3 redis-cli ssh sshd)
-        needs+=(podman runc)
+        needs+=(podman runc bindfs)
         ;;
       postgres | postgres-operations) needs+=("${console_needs[@]}") ;;
       mysql) needs+=("${database_needs[@]}") ;;

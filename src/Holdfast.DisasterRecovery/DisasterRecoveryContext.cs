@@ -47,6 +47,9 @@ internal sealed class DisasterRecoveryContext : IDisposable
     /// <summary>Gets or sets the time of <c>--as-of</c>. It applies to planning; steps use the plan's snapshots.</summary>
     public DateTimeOffset? AsOf { get; set; }
 
+    /// <summary>Gets or sets the value of <see cref="SuspectOption"/>. It also applies only to planning.</summary>
+    public string? Suspect { get; set; }
+
     /// <summary>Gets or sets the private keys that open sealed manifests and machine backups.</summary>
     public RecoveryKeyRing RecoveryKeys { get; set; } = new();
 
@@ -92,12 +95,12 @@ internal sealed class DisasterRecoveryContext : IDisposable
         }
     }
 
-    /// <summary>The selector for a cluster's data, with <see cref="AsOf"/>.</summary>
+    /// <summary>The selector for a cluster's data, with the user's options.</summary>
     public SnapshotSelector SelectorFor(ClusterLayout cluster) =>
-        cluster.SelectorAt(Time.GetUtcNow()).WithForksIn(_snapshots ?? []) with
-        {
-            AsOf = AsOf,
-        };
+        WithOptions(cluster.SelectorAt(Time.GetUtcNow()).WithForksIn(_snapshots ?? []));
+
+    /// <summary>The selector for data of any cluster or none, with the user's options.</summary>
+    public SnapshotSelector SelectorForAny() => WithOptions(new(Time.GetUtcNow()));
 
     /// <summary>The newest manifest of the chosen cluster, or of the only cluster in the vault.</summary>
     /// <exception cref="HoldfastException">Codes <c>manifest.*</c>.</exception>
@@ -180,6 +183,9 @@ internal sealed class DisasterRecoveryContext : IDisposable
         foreach (var remote in _remotes.Values)
             remote.Dispose();
     }
+
+    private SnapshotSelector WithOptions(SnapshotSelector selector) =>
+        SuspectOption.Apply(selector with { AsOf = AsOf, Known = _snapshots ?? [] }, Suspect);
 
     private async Task<Snapshot?> SelectManifestAsync(
         string? cluster,

@@ -5,7 +5,7 @@ using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.DisasterRecovery;
 
-/// <summary>Adds what all scenarios share: <c>--as-of</c>, recovery keys, each snapshot's consistency, and skipped manifests.</summary>
+/// <summary>Adds what all scenarios share: the options that select snapshots, recovery keys, and their warnings.</summary>
 internal sealed class SelectingScenario(IDisasterScenario inner) : IDisasterScenario
 {
     public ScenarioInfo Info { get; } =
@@ -13,7 +13,10 @@ internal sealed class SelectingScenario(IDisasterScenario inner) : IDisasterScen
         {
             Options =
             [
-                .. inner.Info.Options.UnionBy([AsOfOption.Definition, RecoveryKeyOption.Definition], one => one.Name),
+                .. inner.Info.Options.UnionBy(
+                    [AsOfOption.Definition, SuspectOption.Definition, RecoveryKeyOption.Definition],
+                    one => one.Name
+                ),
             ],
         };
 
@@ -26,16 +29,31 @@ internal sealed class SelectingScenario(IDisasterScenario inner) : IDisasterScen
     )
     {
         context.AsOf = AsOfOption.Parse(options.GetValueOrDefault(AsOfOption.Name), context.Time);
-        if (context.AsOf is not null && options.GetValueOrDefault("snapshot") is not (null or "latest"))
-            throw ScenarioErrors.InvalidOption(AsOfOption.Name, "cannot be combined with --snapshot ID.");
+        context.Suspect = SuspectOption.Parse(options.GetValueOrDefault(SuspectOption.Name));
+        var isNamed = options.GetValueOrDefault("snapshot") is not (null or "latest");
+        if (isNamed && (context.AsOf is not null || context.Suspect is not null))
+            throw ScenarioErrors.InvalidOption(
+                context.AsOf is null ? SuspectOption.Name : AsOfOption.Name,
+                "cannot be combined with --snapshot ID."
+            );
+
+        // The selectors need the list.
+        var stored = (await context.SnapshotsAsync(cancellationToken)).ToLookup(one => one.LastingId);
         var plan = RecoveryKeyOption.AddTo(
             await inner.PlanAsync(context, options, cancellationToken),
             context.RecoveryKeys
         );
 
         // A repaired snapshot shares its original's lasting ID and consistency. A VM in a snapshot has its own.
-        var stored = (await context.SnapshotsAsync(cancellationToken)).ToLookup(one => one.LastingId);
         var used = plan.Snapshots.Select(one => (Planned: one, Stored: stored[one.Id].First())).ToList();
+        plan = SuspectOption.Check(
+            plan,
+            used.Select(one => (one.Planned.Item, one.Stored)),
+            context.SelectorForAny().WithForksIn(used.Select(one => one.Stored)),
+            isNamed
+                || context.Suspect == SuspectOption.Newest
+                || options.ContainsKey(DisasterRecoveryRunner.DrillOption)
+        );
         var live = used.Where(one => one.Planned.Consistency is null or "live")
             .GroupBy(one => one.Stored, one => one.Planned.Item)
             .Select(items => SnapshotSelector.ConsistencyWarning(items.Key, string.Join(", ", items)))

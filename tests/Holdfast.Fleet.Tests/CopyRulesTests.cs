@@ -110,8 +110,12 @@ public sealed class CopyRulesTests : OffsiteTest
 
         Assert.Contains(good[..8], Assert.Single((await StatusAsync()).Errors));
         Assert.Equal(1, (await Admin.CallAsync(FleetApi.GetMachine.At("pc"), default)).KeptBySuspicion);
+        using var refused = await machine.Http.GetAsync("/v1/latest");
+        Assert.Equal(System.Net.HttpStatusCode.Conflict, refused.StatusCode);
+        Assert.Matches($"{newest[..8]} .* suspect.* {good[..8]}", await refused.Content.ReadAsStringAsync());
 
         await Admin.CallAsync(FleetApi.AcceptChange.At("pc"), default);
+        Assert.Equal($"snapshot {newest}\n", await machine.Http.GetStringAsync("/v1/latest"));
         await PruneAndCopyAsync();
         Assert.Equal([newest], await SnapshotsAsync());
         Assert.Equal([newest], await CopiedAsync());

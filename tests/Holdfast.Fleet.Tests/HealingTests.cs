@@ -141,7 +141,7 @@ public sealed class HealingTests : OffsiteTest
         Advance(days: 8);
         await Server.Maintenance.PruneAsync(default);
 
-        Assert.Equal($"snapshot {good}\n", await machine.Http.GetStringAsync("/v1/latest"));
+        Assert.Matches($"^warning .* damaged.*\nsnapshot {good}\n$", await machine.Http.GetStringAsync("/v1/latest"));
         Assert.Equal("good"u8.ToArray(), await DownloadAsync("latest", "/file"));
     }
 

@@ -183,6 +183,23 @@ public sealed class RunTests : FleetServerTest
         Assert.Empty((await machine.PollAsync())["run"]);
     }
 
+    [Fact]
+    public async Task Only_a_client_that_can_map_owners_is_asked_to()
+    {
+        var (machine, plain) = await AllowRestoresAsync("linux");
+        var request = plain with { OwnershipByName = true, ReplaceSource = true };
+        await RefusedAsync("fleet.invalid", () => Admin.CallAsync(FleetApi.Restore.At("pc"), request, default));
+        machine.Claims = "os linux\nclient holdfast\nversion 0.3.0\nallow restores\n";
+        await machine.PollAsync();
+
+        var commands = await Admin.CallAsync(FleetApi.DescribeRestore.At("pc"), request, default);
+        await Admin.CallAsync(FleetApi.Restore.At("pc"), request, default);
+
+        var job = await machine.PollAsync();
+        Assert.Equal(["on", "on"], [.. job["ownership-by-name"], .. job["replace-source"]]);
+        Assert.Contains("--ownership-by-name --replace-source", commands.OnMachine, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("linux", "restored")]
     [InlineData("linux", "")]

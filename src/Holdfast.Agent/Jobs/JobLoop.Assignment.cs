@@ -30,6 +30,7 @@ internal sealed partial class JobLoop
         Checkpoint = checkpoint is null ? null : JsonDocument.Parse(checkpoint.Data).RootElement.Clone(),
         Party = _desk.Feed.Current?.View.Settings is { } cluster ? new AttemptName(cluster.Id, Job, row.Id, attempt.Epoch, attempt.Nonce).ToString() : null,
         Cluster = _desk.Feed.Current?.View.Settings?.Id,
+        Nodes = _desk.Feed.Current?.View.Nodes.Keys.Select(node => node.Value).ToList(),
         Predecessors = _desk.Feed.Current?.View.Settings?.Predecessors,
         Forks = _desk.Feed.Current?.View.Settings?.Forks,
         PrunedBy = _desk.Feed.Current is { } now ? PruneDelegation.FindLaterJob(now.View, Job, row) : null,

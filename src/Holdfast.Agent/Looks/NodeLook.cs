@@ -131,7 +131,16 @@ internal sealed class NodeLook(
         {
             null => CallAsync(
                 PreviewHelpers.PreviewRestore,
-                new(vault, Snapshot, target, look.Paths ?? [], look.Inside, look.InsideOptions)
+                new(
+                    vault,
+                    Snapshot,
+                    target,
+                    look.Paths ?? [],
+                    look.Inside,
+                    look.InsideOptions,
+                    look.OwnershipByName,
+                    look.ReplaceSource
+                )
             ),
             { Only: null } => CallAsync(PreviewHelpers.PreviewDatabaseRestore, new(vault, look.Database, target)),
             _ => CallAsync(PreviewHelpers.PreviewDatabaseDump, new(vault, look.Database, target)),

@@ -45,7 +45,9 @@ internal static class OwnCommand
     {
         var hasBegun = false;
         var result = await ExecuteAsync(arguments, logins, cache, new() { ReadOutput = CopyAsync }, cancellationToken);
-        if (result.ExitCode != 0) throw hasBegun ? new IOException($"The command exited with code {result.ExitCode}: {result.Errors}") : ProblemOf(result.Errors, result.ExitCode);
+        // A download cannot both arrive and fail, and what a repair has left may be the only copy.
+        if (result.ExitCode != 0 && ProblemOf(result.Errors, result.ExitCode) is { Code: not "restore.snapshot-repaired" } problem)
+            throw hasBegun ? new IOException($"The command exited with code {result.ExitCode}: {result.Errors}") : problem;
         if (!hasBegun) await begin().WriteAsync(ReadOnlyMemory<byte>.Empty, cancellationToken);
 
         async Task CopyAsync(Stream from, CancellationToken token)

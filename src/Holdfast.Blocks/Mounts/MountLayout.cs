@@ -56,10 +56,9 @@ internal static class MountLayout
     {
         var directory = new LayoutEntry();
         var names = snapshots.ToDictionary(one => one.Id, one => Add(directory, TimeName(one.Time), one));
-        if (snapshots.Count > 0)
-            directory.Children[Latest] = new(
-                LinkTarget: names[SnapshotChoice.Parse(Latest).Find(snapshots, filter).Id]
-            );
+        var latest = new LatestSnapshot(snapshots, filter);
+        if (latest.Select(latest.Candidates).Snapshot is { } newest)
+            directory.Children[Latest] = new(LinkTarget: names[newest.Id]);
         return directory;
     }
 

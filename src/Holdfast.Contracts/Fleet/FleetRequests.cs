@@ -66,7 +66,8 @@ public sealed record FleetSnapshot(
     bool Damaged = false,
     bool Expired = false,
     bool Unmanaged = false,
-    long? AddedBytes = null
+    long? AddedBytes = null,
+    bool Suspect = false
 );
 
 /// <param name="DisplayPath">The directory as its machine writes it, such as C:\Users.</param>
@@ -79,8 +80,22 @@ public sealed record FleetFile(string Name, string Path, string Type, long? Size
 
 /// <param name="Target">A directory on the machine.</param>
 /// <param name="Paths">The paths in the snapshot to restore. The default is all.</param>
-public sealed record FleetRestoreRequest(string Snapshot, string Target, IReadOnlyList<string>? Paths = null);
+/// <param name="OwnershipByName">
+/// True finds owners by name, and false keeps their numbers. By default, a number of another account stops the restore.
+/// </param>
+/// <param name="ReplaceSource">Whether a PostgreSQL among the files keeps its links and settings at another path.</param>
+public sealed record FleetRestoreRequest(
+    string Snapshot,
+    string Target,
+    IReadOnlyList<string>? Paths = null,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool? OwnershipByName = null,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool ReplaceSource = false
+);
 
 /// <param name="OnMachine">The command for the enrolled machine.</param>
 /// <param name="OnReplacement">The steps for a machine that replaces it.</param>
-public sealed record FleetRestoreCommands(string OnMachine, IReadOnlyList<string> OnReplacement);
+public sealed record FleetRestoreCommands(string OnMachine, IReadOnlyList<string> OnReplacement)
+{
+    /// <summary>Gets the ID of the snapshot that they restore.</summary>
+    public string? Snapshot { get; init; }
+}

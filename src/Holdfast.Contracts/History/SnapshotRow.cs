@@ -34,6 +34,9 @@ public sealed record SnapshotRow
     /// <summary>Gets whether its backup missed data, or a repair removed some.</summary>
     public bool LacksData { get; init; }
 
+    /// <summary>Gets whether it was marked as suspect when it was made.</summary>
+    public bool Suspect { get; init; }
+
     /// <summary>Gets whether it is a machine backup.</summary>
     public bool Machine { get; init; }
 

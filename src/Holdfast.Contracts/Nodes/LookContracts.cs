@@ -97,6 +97,14 @@ public sealed record LookRequest(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public Vaults.InsideOptions? InsideOptions { get; init; }
 
+    /// <inheritdoc cref="Jobs.RestoreJob.OwnershipByName"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool? OwnershipByName { get; init; }
+
+    /// <inheritdoc cref="Jobs.RestoreJob.ReplaceSource"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool ReplaceSource { get; init; }
+
     /// <summary>Gets the account that lists or measures directories; null for the agent's.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public string? User { get; init; }

@@ -74,8 +74,12 @@ public sealed record VaultFigures(long Snapshots, long RestoreBytes, long Restor
 /// <param name="Overwrite">Confirms that files in the target may be overwritten. The default is true only for the target /.</param>
 /// <param name="Inside">Whether the paths are those of the file systems inside a volume image.</param>
 /// <param name="InsideOptions">With inside: other disks, LUKS keys and the format of the image.</param>
+/// <param name="OwnershipByName">
+/// True finds owners by name, and false keeps their numbers. By default, a number of another account stops the restore.
+/// </param>
+/// <param name="ReplaceSource">Whether a PostgreSQL among the files keeps its links and settings at another path.</param>
 public sealed record RestoreAsked(string Vault, string? Snapshot, IReadOnlyList<string>? Paths, string Target, string Node, bool DryRun = false, DatabaseWanted? Database = null, bool? Overwrite = null, bool Inside = false,
-    InsideOptions? InsideOptions = null);
+    InsideOptions? InsideOptions = null, bool? OwnershipByName = null, bool ReplaceSource = false);
 
 /// <summary>GET /api/v1/databases: a database in a vault.</summary>
 /// <param name="Name">What its server is called.</param>

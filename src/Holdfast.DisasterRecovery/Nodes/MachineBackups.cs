@@ -20,9 +20,10 @@ internal static class MachineBackups
         CancellationToken token
     )
     {
-        var selector = SelectorOf(context) with { Cluster = clusterId };
+        var backups = Of(await context.SnapshotsAsync(token), node);
+        var selector = context.SelectorForAny() with { Cluster = clusterId };
         List<Snapshot> candidates = [];
-        foreach (var snapshot in Of(await context.SnapshotsAsync(token), node))
+        foreach (var snapshot in backups)
         {
             // Earlier releases name the cluster only in the description. What is skipped anyway may be unreadable.
             var isKnown = snapshot.Facts.Cluster is not null || !selector.Accepts(snapshot);
@@ -47,17 +48,12 @@ internal static class MachineBackups
     {
         var all = await context.SnapshotsAsync(token);
         if (choice is not (null or "latest"))
-            return await OpenNamedAsync(
-                context,
-                node,
-                SnapshotChoice.Parse(choice).Find(all, SnapshotFilter.All),
-                token
-            );
+            return await OpenNamedAsync(context, node, SnapshotChoice.Parse(choice).FindById(all), token);
 
         // Without --cluster, backups from before the machine joined its only cluster, or after it left, count too.
         var cluster = await FindClusterAsync(context, node, token);
         var selected =
-            context.ClusterChoice is null ? SelectorOf(context).Select(Of(all, node), $"machine {node}")
+            context.ClusterChoice is null ? context.SelectorForAny().Select(Of(all, node), $"machine {node}")
             : cluster is null ? new(null, [])
             : await SelectAsync(context, cluster, node, token);
         if (selected.Snapshot is { } snapshot)
@@ -154,9 +150,6 @@ internal static class MachineBackups
         yield return "";
     }
 
-    private static SnapshotSelector SelectorOf(DisasterRecoveryContext context) =>
-        new(context.Time.GetUtcNow()) { AsOf = context.AsOf };
-
     private static Snapshot WithCluster(MachineSnapshot machine) =>
         machine.Snapshot with
         {
@@ -184,7 +177,7 @@ internal static class MachineBackups
             );
         }
 
-        var selector = SelectorOf(context) with
+        var selector = context.SelectorForAny() with
         {
             Cluster = IsChosen(context, machine.Description.Node) ? null : context.ClusterChoice,
         };
@@ -210,7 +203,7 @@ internal static class MachineBackups
                     clusters.TryAdd(found.ClusterId, found);
             }
             catch (HoldfastException error)
-                when (error.Kind != ErrorKind.Unavailable && !SelectorOf(context).Accepts(snapshot))
+                when (error.Kind != ErrorKind.Unavailable && !context.SelectorForAny().Accepts(snapshot))
             {
                 // The trash is the way past an unreadable backup. The selector reports it as skipped.
             }

@@ -1,3 +1,4 @@
+using Holdfast.Model.Points;
 using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.DisasterRecovery.Volumes;
@@ -15,7 +16,7 @@ internal static class DiskSnapshots
         var unfinished = facts
             .Disks.Select(disk => snapshots.FirstOrDefault(one => one.LastingId == disk.Unfinished?.Snapshot))
             .ToList();
-        if (option is null && selector.AsOf is null && !unfinished.Contains(null))
+        if (option is null && selector is { AsOf: null, LastResort: Objection.None } && !unfinished.Contains(null))
             return facts with { Disks = [.. facts.Disks.Zip(unfinished, (disk, one) => With(disk, new(one, [])))] };
 
         var run = VolumeSnapshots.SelectRun(
@@ -44,7 +45,7 @@ internal static class DiskSnapshots
                 .Select(id =>
                     id is "" or "latest"
                         ? throw ScenarioErrors.InvalidOption("snapshot", "must be IDs, separated by commas.")
-                        : new SnapshotChoice(id, "").Find(snapshots, SnapshotFilter.All)
+                        : new SnapshotChoice(id, "").FindById(snapshots)
                 )
                 .DistinctBy(snapshot => snapshot.Id),
         ];

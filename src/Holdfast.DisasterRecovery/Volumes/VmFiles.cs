@@ -35,13 +35,6 @@ internal sealed class VmFiles(IReadOnlyList<string> files, TimeProvider time)
                 throw Changed($"{PathIn(source, file)} is missing.");
         }
 
-        // A restore ends with syncfs, which does nothing on a shared volume.
-        foreach (var file in pending)
-        {
-            using var restored = Open(PathIn(source, file));
-            RandomAccess.FlushToDisk(restored);
-        }
-
         var present = pending.FindAll(File.Exists);
         await WhileUnusedAsync(present, Move, cancellationToken);
         foreach (var directory in DirectoriesOf(files, source).Where(Directory.Exists))

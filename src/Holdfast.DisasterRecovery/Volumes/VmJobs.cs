@@ -87,6 +87,9 @@ internal sealed class VmJobs(string clusterId, VmOrder order)
                 [.. files.Select(file => OtherVolumes.PatternOf($"/{Path.GetFileName(file)}"))],
                 Overwrite: true
             )
+            {
+                OwnershipByName = false,
+            }
         );
     }
 

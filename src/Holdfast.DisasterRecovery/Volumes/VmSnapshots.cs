@@ -40,7 +40,7 @@ internal static class VmSnapshots
             VmKeys = [.. selector.Forks.KeysOfVm(role), .. volumes.Select(ForkHistory.KeyOfVolume)],
         };
         if (facts.Options.Snapshot is { } id and not "latest")
-            return With(selector.Named(new SnapshotChoice(id, "").Find(snapshots, SnapshotFilter.All), role), []);
+            return With(selector.Named(new SnapshotChoice(id, "").FindById(snapshots), role), []);
 
         List<Snapshot> lacking = [];
         foreach (var candidate in candidates.Where(selector.Accepts).OrderByDescending(one => one.Time))

@@ -7,6 +7,8 @@ using Holdfast.Fleet.Machines;
 using Holdfast.Fleet.Maintenance;
 using Holdfast.Fleet.Scripts;
 using Holdfast.Hosting;
+using Holdfast.Protection.Restores;
+using Holdfast.Protection.Volumes;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
@@ -75,12 +77,10 @@ internal sealed class AdminEndpoints(IEndpointRouteBuilder app, FleetServices fl
         MapAsync(FleetApi.Forget, ForgetAsync);
         Map(FleetApi.AcceptChange, http => AcceptChange(MachineOf(http)));
         MapRaw(FleetApi.Download, DownloadAsync);
-        Map(FleetApi.DescribeRestore, (http, request) =>
-            PlanRestore(MachineOf(http), request, isManual: true).Commands
-        );
-        Map(FleetApi.Restore, (http, request) =>
-            new(fleet.Runs.RequestRestore(MachineOf(http), PlanRestore(MachineOf(http), request).Request))
-        );
+        MapAsync(FleetApi.DescribeRestore, async http => (await PlanRestoreAsync(http, isManual: true)).Commands);
+        MapAsync(FleetApi.Restore, async http => new Done(
+            fleet.Runs.RequestRestore(MachineOf(http), (await PlanRestoreAsync(http, isManual: false)).Request)
+        ));
         Map(FleetApi.Check, http => new MaintenanceRequests(fleet, MachineOf(http)).Check());
         Map(FleetApi.Repair, http => new MaintenanceRequests(fleet, MachineOf(http)).Repair());
         Map(FleetApi.Prune, http => new MaintenanceRequests(fleet, MachineOf(http)).Prune());
@@ -159,21 +159,33 @@ internal sealed class AdminEndpoints(IEndpointRouteBuilder app, FleetServices fl
     }
 
     /// <summary>Validates a restore, and resolves its snapshot.</summary>
-    private (FleetRestoreRequest Request, FleetRestoreCommands Commands) PlanRestore(
-        Machine machine,
-        FleetRestoreRequest request,
-        bool isManual = false
+    private async Task<(FleetRestoreRequest Request, FleetRestoreCommands Commands)> PlanRestoreAsync(
+        HttpContext http,
+        bool isManual
     )
     {
+        var (request, machine) = (await ReadAsync<FleetRestoreRequest>(http), MachineOf(http));
         var claims = machine.Claims ?? throw FleetErrors.NotEnrolled(machine.Name);
-        var resolved = request with { Snapshot = _browser.Resolve(machine, request.Snapshot ?? "") };
+        if (request.OwnershipByName == true && !claims.ChecksRestores)
+            throw FleetErrors.Invalid(
+                $"ownershipByName: machine {machine.Name} needs Holdfast's own client, 0.3 or later."
+            );
+        var paths = (request.Paths ?? []).OfType<string>().Select(OtherVolumes.PatternOf);
+        var use = new SnapshotUse { Selection = new() { Includes = new([.. paths]) } };
+        var id = await _browser.ResolveAsync(machine, request.Snapshot ?? "", use, http.RequestAborted);
+        var resolved = request with { Snapshot = id };
         _ = RunService.LinesOf(resolved);
         var database = SnapshotBrowser.RunOf(machine, resolved.Snapshot) is { Kind: "database" } run
             ? run.DataName
             : null;
         if (database is not null && (!isManual || resolved.Paths?.Any(path => path != "/") == true))
             throw FleetErrors.Invalid($"Database {database} is restored as a whole, with a command on the machine.");
-        return (resolved, FleetScripts.Restore(machine.Name, claims.Client, claims.Os, resolved, database));
+
+        // Other clients keep numbers and links anyway, and know no option for that.
+        if (!claims.ChecksRestores)
+            resolved = resolved with { OwnershipByName = null, ReplaceSource = false };
+        var commands = FleetScripts.Restore(machine.Name, claims.Client, claims.Os, resolved, database);
+        return (resolved, commands with { Snapshot = id });
     }
 
     private Done ReplaceAuthority()

@@ -3,6 +3,7 @@ using Holdfast.Fleet.Jobs;
 using Holdfast.Fleet.Machines;
 using Holdfast.Fleet.Maintenance;
 using Holdfast.Fleet.Protocol;
+using Holdfast.Protection.Restores;
 using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Browsing;
 using Holdfast.Vault.Repository;
@@ -28,16 +29,23 @@ internal sealed class SnapshotBrowser(VaultOpener vaults)
             : string.Join('\\', names);
     }
 
-    /// <summary>The last backup that completed and is not known to be damaged.</summary>
-    public string? Latest(Machine machine) => vaults.ReconcileArrivals(machine).FindLast(one => one.IsUsable)?.Id;
-
     /// <summary>The full ID for a prefix, or for <c>latest</c>.</summary>
+    public async Task<string> ResolveAsync(
+        Machine machine,
+        string snapshot,
+        SnapshotUse use,
+        CancellationToken token
+    ) =>
+        snapshot == "latest"
+            ? await LatestArrival.FindAsync(vaults, machine, use, _ => { }, token)
+            : Resolve(machine, snapshot);
+
+    /// <summary>The full ID for a prefix.</summary>
     public string Resolve(Machine machine, string snapshot)
     {
-        var prefix = snapshot == "latest" ? Latest(machine) ?? snapshot : snapshot;
         var matches = vaults
             .ReconcileArrivals(machine)
-            .Where(one => one.Id.StartsWith(prefix, StringComparison.Ordinal));
+            .Where(one => one.Id.StartsWith(snapshot, StringComparison.Ordinal));
         return matches.ToList() is [var match] && snapshot.Length >= 4
             ? match.Id
             : throw new HoldfastException(
@@ -67,6 +75,7 @@ internal sealed class SnapshotBrowser(VaultOpener vaults)
             var entry = new FleetSnapshot(arrival.Id, arrival.Time, arrival.Time, [], job, arrival.State)
             {
                 Damaged = arrival.IsDamaged,
+                Suspect = SuspectArrivals.IsSuspect(machine.Record, arrival),
                 Expired = expired.Contains(arrival.Id),
                 Unmanaged = ArrivalRetention.IsUnmanaged(arrival, jobs),
             };
@@ -101,7 +110,8 @@ internal sealed class SnapshotBrowser(VaultOpener vaults)
     {
         using var use = machine.Vault.Enter();
         await using var vault = await vaults.OpenAsync(machine, cancellationToken);
-        var node = await FindAsync(vault, Resolve(machine, snapshot), path, cancellationToken);
+        var id = await ResolveAsync(machine, snapshot, new() { IsInspection = true }, cancellationToken);
+        var node = await FindAsync(vault, id, path, cancellationToken);
         if (node is not { Type: NodeType.Directory, Subtree: { } subtree })
             throw FleetErrors.Invalid($"path: {Show(path)} is not a directory.");
 
@@ -131,7 +141,7 @@ internal sealed class SnapshotBrowser(VaultOpener vaults)
     {
         using var use = machine.Vault.Enter();
         await using var vault = await vaults.OpenAsync(machine, cancellationToken);
-        var id = Resolve(machine, snapshot);
+        var id = await ResolveAsync(machine, snapshot, new() { Entry = path }, cancellationToken);
         if (RunOf(machine, id)?.Kind == "image")
             throw FleetErrors.Invalid("An image cannot be downloaded. Restore it on the machine or its replacement.");
         var node = await FindAsync(vault, id, path, cancellationToken);

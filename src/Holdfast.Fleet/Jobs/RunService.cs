@@ -269,6 +269,8 @@ internal sealed class RunService(JobCatalog catalog, VaultOpener vaults, TimePro
             .Add("snapshot", restore.Snapshot)
             .Add("target", restore.Target)
             .AddAll("path", restore.Paths ?? [])
+            .Add("ownership-by-name", restore.OwnershipByName is { } byName ? (byName ? "on" : "off") : null)
+            .Add("replace-source", restore.ReplaceSource ? "on" : null)
             .ToString();
 
     private static string NewRunId() => RandomNumberGenerator.GetHexString(16, lowercase: true);

@@ -24,6 +24,10 @@ internal static class SuspectArrivals
 
     public static bool IsOpen(MachineRecord record) => record.Jobs.Values.Any(job => job.Suspicion is not null);
 
+    /// <summary>Whether a backup follows a change that nobody has accepted.</summary>
+    public static bool IsSuspect(MachineRecord record, Arrival arrival) =>
+        arrival.Suspicion is { } change && change == record.Jobs.GetValueOrDefault(arrival.Run?.Job ?? "")?.Suspicion;
+
     public static MachineRecord Accepted(MachineRecord record) =>
         record with
         {

@@ -53,7 +53,13 @@ internal sealed record MachineClaims(
     SystemIds? Ids = null,
     bool CanDisableVss = false,
     bool CanExcludeCloudFiles = false
-);
+)
+{
+    /// <summary>Gets whether its restores check owners and isolate a PostgreSQL, as Holdfast's client does from 0.3.</summary>
+    [JsonIgnore]
+    public bool ChecksRestores =>
+        Client == "holdfast" && System.Version.TryParse(Version, out var version) && version >= new Version(0, 3);
+}
 
 /// <summary>What changes with each poll. It is saved for all machines together, every few minutes.</summary>
 internal sealed record MachineContact(DateTimeOffset? Time, MachineClaims? Claims, long VaultBytes);

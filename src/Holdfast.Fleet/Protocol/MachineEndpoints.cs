@@ -7,6 +7,7 @@ using Holdfast.Fleet.Clones;
 using Holdfast.Fleet.Machines;
 using Holdfast.Fleet.Trust;
 using Holdfast.Hosting;
+using Holdfast.Protection.Restores;
 using Holdfast.Vault.Backends;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Http;
@@ -64,7 +65,7 @@ internal sealed class MachineEndpoints(FleetServices fleet, ILogger logger)
         {
             BadHttpRequestException bad => (bad.StatusCode, "request.invalid", bad.Message),
             HoldfastException { Code: not ("fleet.record-damaged" or "fleet.record-too-new") } own
-                when own.Code.StartsWith("fleet.", StringComparison.Ordinal) => (
+                when own.Code.Split('.')[0] is "fleet" or "restore" => (
                 ApiProblems.StatusOf(own.Kind),
                 own.Code,
                 $"{own.Message} {own.Hint}"
@@ -128,14 +129,7 @@ internal sealed class MachineEndpoints(FleetServices fleet, ILogger logger)
                 await WriteAsync(http, fleet.Authority.State.Pem);
                 break;
             case ("GET", ["", "v1", "latest"]):
-                await ExchangeAsync(
-                    http,
-                    () => ReadKeysAsync(http),
-                    (machine, _) =>
-                        new MessageWriter()
-                            .Add("snapshot", new SnapshotBrowser(fleet.Vaults).Latest(machine))
-                            .ToString()
-                );
+                await ExchangeAsync(http, () => FindLatestAsync(http), (_, answer) => answer);
                 break;
             case ("POST", ["", "v1", "enroll"]):
                 await WriteAsync(http, await EnrollAsync(await ReadKeysAsync(http)));
@@ -183,6 +177,24 @@ internal sealed class MachineEndpoints(FleetServices fleet, ILogger logger)
         lock (machine.Sync)
             response = handle(Authenticate(http), body);
         await WriteAsync(http, response);
+    }
+
+    // Clients take the status 404 for a server without this request, so no snapshot is an empty answer.
+    private async Task<string> FindLatestAsync(HttpContext http)
+    {
+        var (answer, use) = (new MessageWriter(), new SnapshotUse(http.Request.Query["directory"].ToString()));
+        try
+        {
+            var machine = Authenticate(http);
+            var id = await LatestArrival.FindAsync(fleet.Vaults, machine, use, Warn, http.RequestAborted);
+            return answer.Add("snapshot", id).ToString();
+        }
+        catch (HoldfastException error) when (error.Code is "snapshot.not-found" or "snapshot.path-not-found")
+        {
+            return "";
+        }
+
+        void Warn(string text) => answer.Add("warning", text);
     }
 
     private async Task ServeVaultAsync(HttpContext http, string name, string path)

@@ -91,7 +91,12 @@ public static partial class FleetScripts
         if (paths.Any(path => path is null || !UnixPath().IsMatch(path)))
             throw Invalid("restore", "Each path must begin with / and have no control characters.");
 
-        string[] operands = [request.Snapshot, request.Target, .. paths];
+        string?[] flags =
+        [
+            request.OwnershipByName is { } byName ? (byName ? "--ownership-by-name" : "--numeric-owners") : null,
+            request.ReplaceSource ? "--replace-source" : null,
+        ];
+        string[] operands = [.. flags.OfType<string>(), request.Snapshot, request.Target, .. paths];
         var (script, command) =
             client == "holdfast" ? (null, Shell(["sudo", "holdfast", "fleet", "restore", .. operands]))
             : isWindows

@@ -360,11 +360,12 @@ function Assert-InSnapshot([string] $Snapshot, [string] $Path) {
 # Only the server knows which backups completed.
 function Resolve-Snapshot([string] $Snapshot) {
     if ($Snapshot -cnotmatch '^latest(:|$)') { return $Snapshot }
-    $response = Send-Request '/v1/latest'
+    $response = Send-Request "/v1/latest?directory=$([Uri]::EscapeDataString($Snapshot -replace '^latest:?'))"
     if ($response.Status -eq 404) { return $Snapshot }
     if ($response.Problem) { throw $response.Problem }
+    Get-List $response.Body 'warning' | ForEach-Object { Write-Warning $_ }
     $id = Get-Value $response.Body 'snapshot'
-    if (-not $id) { throw "No backup has completed intact. Give a snapshot's ID." }
+    if (-not $id) { throw "No matching backup has completed intact. Give a snapshot's ID." }
     $id + $Snapshot.Substring('latest'.Length)
 }
 

@@ -429,8 +429,9 @@ run_due_jobs() {
 find_latest() {
   response=$dir/latest.$$
   trap 'rm -f "$response"' EXIT
-  if request /v1/latest; then
-    value snapshot "$response" | grep . || fail "no backup has completed intact. Give a snapshot's ID."
+  if request "/v1/latest?directory=$(printf %s "$1" | od -An -v -tx1 | tr -d '\n' | tr -s ' ' '%')"; then
+    values warning "$response" | sed 's/^/warning: /' >&2
+    value snapshot "$response" | grep . || fail "no matching backup has completed intact. Give a snapshot's ID."
   elif [ "$status" = 404 ]; then
     echo latest
   else
@@ -443,7 +444,10 @@ restore() {
   load
   snapshot=$1
   shift
-  case $snapshot in latest | latest:*) snapshot=$(find_latest)${snapshot#latest} || exit 1 ;; esac
+  case $snapshot in
+    latest) snapshot=$(find_latest '') || exit 1 ;;
+    latest:*) snapshot=$(find_latest "${snapshot#latest:}")${snapshot#latest} || exit 1 ;;
+  esac
   exec_restore --json=false "$snapshot" "$@"
 }
 

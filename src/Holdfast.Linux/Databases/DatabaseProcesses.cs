@@ -9,10 +9,8 @@ public static class DatabaseProcesses
     /// <param name="proc">Where procfs is mounted.</param>
     public static IReadOnlyList<DatabaseProcess> Find(string proc = "/proc") =>
         [
-            .. Directory
-                .EnumerateDirectories(proc)
-                .Select(path => new ProcessEntry(proc, Path.GetFileName(path)))
-                .Where(process => process.Id.All(char.IsAsciiDigit))
+            .. ProcessEntry
+                .All(proc)
                 .Select(TryInspect)
                 .OfType<DatabaseProcess>()
                 .OrderBy(server => server.Data, StringComparer.Ordinal)

@@ -18,6 +18,12 @@ internal sealed record ProcessEntry(string Proc, string Id)
     public ProcessEntry? Parent =>
         Read("stat").Split(')')[^1].Split(' ') is [_, _, not "0" and var parent, ..] ? new(Proc, parent) : null;
 
+    public static IEnumerable<ProcessEntry> All(string proc) =>
+        Directory
+            .EnumerateDirectories(proc)
+            .Select(path => new ProcessEntry(proc, Path.GetFileName(path)))
+            .Where(process => process.Id.All(char.IsAsciiDigit));
+
     public string PathOf(string name) => Path.Join(Proc, Id, name);
 
     public string Read(string name) => File.ReadAllText(PathOf(name));

@@ -19,6 +19,8 @@ internal static class JobTranslation
         {
             Inside = job.Inside,
             InsideOptions = job.InsideOptions,
+            OwnershipByName = job.OwnershipByName,
+            ReplaceSource = job.ReplaceSource,
         };
 
     public static VaultWork ToWork(this CopyJob job) =>

@@ -12,4 +12,5 @@ public enum Objection
     AfterAsOf = 16,
     LacksData = 32,
     Abandoned = 64,
+    Suspect = 128,
 }

@@ -27,6 +27,21 @@ internal sealed class SourceRoots(IBlobSource vault, Snapshot snapshot)
         return coverage is null && snapshot.Paths.Count == 1 ? "/" : null;
     }
 
+    /// <summary>Returns the source directories and their places in the tree.</summary>
+    public async Task<IReadOnlyList<SourceRoot>> ListAsync(CancellationToken cancellationToken)
+    {
+        if (SnapshotCoverage.Of(snapshot) is { } coverage)
+            return coverage.Roots;
+        List<SourceRoot> roots = [];
+        foreach (var source in snapshot.Paths.Select(path => PathParts.Clean("/" + path)))
+        {
+            if (await LocateAsync(source, cancellationToken) is { } location)
+                roots.Add(new(location, source));
+        }
+
+        return roots;
+    }
+
     /// <summary>Returns the node at a path as a snapshot file records it, or null.</summary>
     public async Task<Node?> FindAsync(string location, CancellationToken cancellationToken)
     {

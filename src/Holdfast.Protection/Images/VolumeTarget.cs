@@ -35,7 +35,7 @@ public sealed class VolumeTarget : IImageTarget
         {
             var existed = File.Exists(path) && new FileInfo(path).Length > 0;
             var file = File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None, writeThrough ? FileOptions.WriteThrough : FileOptions.None);
-            RandomAccess.SetLength(file, length);
+            if (RandomAccess.GetLength(file) != length) RandomAccess.SetLength(file, length);
             return new(file, path, !existed) { FileLength = length };
         }
         catch (IOException locked) when (locked.HResult == Errno.WouldBlock) // FileShare.None is an exclusive flock.

@@ -28,7 +28,7 @@ public sealed record DeleteScope(IReadOnlyCollection<string> Paths)
         CancellationToken cancellationToken
     )
     {
-        var roots = SnapshotCoverage.Of(snapshot)?.Roots ?? await InferRootsAsync(vault, snapshot, cancellationToken);
+        var roots = await new SourceRoots(vault, snapshot).ListAsync(cancellationToken);
         if (part.Length == 0 && roots.Count > 0 && roots.All(root => root.Location != root.Source))
         {
             throw new HoldfastException(
@@ -47,22 +47,5 @@ public sealed record DeleteScope(IReadOnlyCollection<string> Paths)
             select PathParts.IsIn(top, root.Location) ? "/" : PathParts.Clean("/" + root.Location[top.Length..]),
         ];
         return new(paths) { Skipped = new(snapshot, roots, top, BytePaths.Absolute(target)) };
-    }
-
-    private static async Task<IReadOnlyList<SourceRoot>> InferRootsAsync(
-        IBlobSource vault,
-        Snapshot snapshot,
-        CancellationToken cancellationToken
-    )
-    {
-        var finder = new SourceRoots(vault, snapshot);
-        List<SourceRoot> roots = [];
-        foreach (var source in snapshot.Paths.Select(path => PathParts.Clean("/" + path)))
-        {
-            if (await finder.LocateAsync(source, cancellationToken) is { } location)
-                roots.Add(new(location, source));
-        }
-
-        return roots;
     }
 }

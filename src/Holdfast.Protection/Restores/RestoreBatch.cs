@@ -8,6 +8,10 @@ using Holdfast.Vault.Trees;
 namespace Holdfast.Protection.Restores;
 
 /// <summary>Files that are restored together: what they need of one pack is read once and written to all places.</summary>
+/// <remarks>
+/// An existing file gets a <see cref="Replacement"/>. Where that is impossible, it is written in place at the end,
+/// once the vault has delivered all that it needs.
+/// </remarks>
 internal sealed class RestoreBatch(IRestoreSource vault, TargetRoot target, RestoreRequest request, RestoreLog log)
 {
     /// <summary>So many pieces are planned at once: that bounds the memory.</summary>
@@ -19,6 +23,11 @@ internal sealed class RestoreBatch(IRestoreSource vault, TargetRoot target, Rest
 
     private readonly List<RestoredFile> _files = [];
     private readonly Dictionary<BlobId, List<Place>> _packs = [];
+
+    private delegate void Receiver(Place place, ReadOnlySpan<byte> content, CancellationToken cancellationToken);
+
+    private Replacements Replacements =>
+        LazyInitializer.EnsureInitialized(ref field, () => new(target, request, log, FailOrPostpone));
 
     /// <summary>Gets how many pieces the files have.</summary>
     public int Pieces { get; private set; }
@@ -34,31 +43,59 @@ internal sealed class RestoreBatch(IRestoreSource vault, TargetRoot target, Rest
     {
         var workers = request.Workers ?? Math.Min(vault.IsNear ? Environment.ProcessorCount + 1 : 2 * Environment.ProcessorCount, MaxWorkers);
         var parallel = new ParallelOptions { MaxDegreeOfParallelism = workers, CancellationToken = cancellationToken };
-        // What is there already is read and compared, which is work for all processors; for new files there is nothing to read.
-        await Parallel.ForAsync(0, _files.Count, parallel, (at, token) =>
-        {
-            if (Plan(_files[at], token) is { } places) AddToPacks(places);
-            return ValueTask.CompletedTask;
-        });
-        if (isLast) log.KnowTotals();
-        if (request.DryRun) return;
-
         try
         {
-            await Parallel.ForEachAsync(_packs, parallel, async (pack, token) => await WriteAsync(pack.Key, new(pack.Value), token));
+            // What is there already is read and compared, which is work for all processors; for new files there is nothing to read.
+            await Parallel.ForAsync(0, _files.Count, parallel, (at, token) =>
+            {
+                if (Plan(_files[at], token) is { } places && _files[at].Replacement?.IsImpossible != true)
+                    AddToPacks(places);
+                return ValueTask.CompletedTask;
+            });
+            if (isLast) log.KnowTotals();
+            if (request.DryRun) return;
+
+            await ReadPacksAsync(Write, parallel);
+            Replacements.Commit();
+            await WriteInPlaceAsync(parallel);
         }
         finally
         {
             // After a cancellation or a vault error. These have their full size, so nothing else gives them away.
+            Replacements.Commit();
             foreach (var file in _files.Where(file => file is { IsStarted: true, Remaining: > 0 }))
-                Fail(file, "This file is incomplete, because the restore stopped while writing it. Restore it again, and overwrite it.");
+            {
+                if (file.Replacement is not null) Replacements.Discard(file);
+                else Fail(file, "This file is incomplete, because the restore stopped while writing it. Restore it again, and overwrite it.");
+            }
         }
 
         if (isLast) return;
         // The runtime would collect this plan only after the next one has grown beside it.
         _files.Clear();
-        _packs.Clear();
         GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
+    }
+
+    private async Task ReadPacksAsync(Receiver receive, ParallelOptions parallel)
+    {
+        await Parallel.ForEachAsync(_packs, parallel, (pack, token) => ReadAsync(pack.Key, new(pack.Value), receive, token));
+        _packs.Clear();
+    }
+
+    private async Task WriteInPlaceAsync(ParallelOptions parallel)
+    {
+        var files = _files.FindAll(file => file is { HasFailed: false, Replacement.IsImpossible: true });
+        files.ForEach(file => AddToPacks(file.Replacement!.Places));
+        await ReadPacksAsync(static (_, _, _) => { }, parallel);
+        foreach (var file in files.Where(file => !file.HasFailed))
+        {
+            Replacements.Discard(file);
+            var places = file.Replacement!.Places;
+            (file.Replacement, file.IsStarted, file.Remaining) = (null, false, places.Count);
+            AddToPacks(places);
+        }
+
+        await ReadPacksAsync(Write, parallel);
     }
 
     private List<Place>? Plan(RestoredFile file, CancellationToken cancellationToken)
@@ -69,21 +106,23 @@ internal sealed class RestoreBatch(IRestoreSource vault, TargetRoot target, Rest
             var places = file.Existed ? Differing(file, cancellationToken) : All(file, cancellationToken);
             if (places is null) return null;
             var kind = !file.Existed ? RestoreActionKind.Create : places.Count == 0 && !WasLonger(file) ? RestoreActionKind.Keep : RestoreActionKind.Update;
-            if (file.Found == FoundFile.Replaced) kind = RestoreActionKind.Update;
-            if (file.Found == FoundFile.Shared)
-            {
-                if (kind == RestoreActionKind.Keep && !HasMetadata(file)) kind = RestoreActionKind.Update;
-                if (kind == RestoreActionKind.Update) places = Replace(file, cancellationToken);
-            }
+            if (file.Found == FoundFile.Shared && (kind == RestoreActionKind.Update || !HasMetadata(file)))
+                (file.Found, places) = (FoundFile.Replaced, All(file, cancellationToken)!); // They were found a moment ago.
+            if (file.Found == FoundFile.Replaced)
+                (kind, file.Replacement) = (RestoreActionKind.Update, new(file, places, compared: null));
 
             file.Remaining = places.Count;
             foreach (var place in places) file.BytesToWrite += place.Length;
             log.Tell(file.SnapshotPath, kind, file.BytesToWrite);
             log.AddFile((long)file.Node.Size, request.DryRun ? 0 : file.BytesToWrite);
-            if (request.DryRun || file.Found == FoundFile.Shared) return null;
-            if (places.Count == 0)
+            if (request.DryRun) return null;
+            if (file.Found == FoundFile.Shared)
             {
-                using var open = OpenToWrite(file);
+                file.BeforeWrite?.Invoke();
+            }
+            else if (places.Count == 0)
+            {
+                using var open = OpenToWrite(file, cancellationToken);
                 Finish(file, open);
             }
 
@@ -101,6 +140,7 @@ internal sealed class RestoreBatch(IRestoreSource vault, TargetRoot target, Rest
         // Any later write would remove a file's capabilities.
         if (request.DeferContent is not { } defer || file.Found != FoundFile.None) return false;
         if (file.Node.ExtendedAttributes.Any(attribute => attribute.Name == "security.capability")) return false;
+        if (file.Node.Content is [var first, ..] && request.Prepared?.HasAdded(first) == true) return false;
         using var open = target.Open(file.Path, LibC.WriteOnly | LibC.Create | LibC.Exclusive, 0x180);
         defer($"{request.Target}/{file.Path.Text}", file.Node);
         log.AddFile((long)file.Node.Size);
@@ -112,14 +152,6 @@ internal sealed class RestoreBatch(IRestoreSource vault, TargetRoot target, Rest
     {
         using var open = target.Open(file.Path, LibC.ReadOnly | LibC.NonBlocking);
         return MetadataWriter.IsThere(open, file.Node);
-    }
-
-    /// <summary>Makes room for a file of its own, all of which is to be written.</summary>
-    private List<Place> Replace(RestoredFile file, CancellationToken cancellationToken)
-    {
-        if (!request.DryRun) target.Remove(file.Directory, file.Node.Name);
-        file.Found = FoundFile.None;
-        return All(file, cancellationToken)!; // They were found a moment ago.
     }
 
     private bool WasLonger(RestoredFile file) => target.TryStat(file.Path) is { } stat && stat.Size != file.Node.Size;
@@ -154,13 +186,17 @@ internal sealed class RestoreBatch(IRestoreSource vault, TargetRoot target, Rest
             return [];
         }
 
-        return
+        var compared = FileStat.Of(open);
+        List<Place> differing =
         [
             .. from place in places
             let hash = vault.HashOf(place.Blob.Id, cancellationToken)
             from part in ContentCheck.Differences(open, place.Offset, place.Blob, place.Count, hash, cancellationToken)
             select place with { Offset = part.Offset, Count = part.Count },
         ];
+        if (differing.Count > 0 && file.Found == FoundFile.Own && !request.DryRun)
+            file.Replacement = Replacements.Plan(file, differing, open, compared);
+        return differing;
     }
 
     private bool TryFind(RestoredFile file, BlobId id, out PackedBlob blob)
@@ -178,29 +214,30 @@ internal sealed class RestoreBatch(IRestoreSource vault, TargetRoot target, Rest
         }
     }
 
-    private async ValueTask WriteAsync(BlobId pack, PackWork work, CancellationToken cancellationToken)
+    private async ValueTask ReadAsync(BlobId pack, PackWork work, Receiver receive, CancellationToken cancellationToken)
     {
         try
         {
             await vault.ReadPackAsync(pack, work.Blobs, (blob, content) =>
             {
-                foreach (var place in work.Take(blob)) Write(place, content.Span, cancellationToken);
+                foreach (var place in work.Take(blob)) receive(place, content.Span, cancellationToken);
                 return ValueTask.CompletedTask;
             }, cancellationToken);
         }
         catch (HoldfastException bad) when (bad.Kind is ErrorKind.NotFound or ErrorKind.Conflict)
         {
             // A damaged blob must not take its neighbours with it: what is left of the pack is tried blob by blob.
-            foreach (var (blob, places) in work.Rest()) await WriteAloneAsync(blob, places, cancellationToken);
+            foreach (var (blob, places) in work.Rest()) await ReadAloneAsync(blob, places, receive, cancellationToken);
         }
     }
 
-    private async ValueTask WriteAloneAsync(PackedBlob blob, IReadOnlyList<Place> places, CancellationToken cancellationToken)
+    private async ValueTask ReadAloneAsync(
+        PackedBlob blob, IReadOnlyList<Place> places, Receiver receive, CancellationToken cancellationToken)
     {
         try
         {
             var content = await vault.LoadAsync(BlobKind.Data, blob.Id, cancellationToken);
-            foreach (var place in places) Write(place, content, cancellationToken);
+            foreach (var place in places) receive(place, content, cancellationToken);
         }
         catch (HoldfastException bad) when (bad.Kind is ErrorKind.NotFound or ErrorKind.Conflict)
         {
@@ -212,18 +249,18 @@ internal sealed class RestoreBatch(IRestoreSource vault, TargetRoot target, Rest
     {
         cancellationToken.ThrowIfCancellationRequested();
         var file = place.File;
-        if (file.HasFailed) return;
+        if (file.HasFailed || file.Replacement?.IsImpossible == true) return;
         try
         {
-            var isFirst = !file.Existed && file.Node.Content!.Count == 1;
-            using var open = isFirst ? target.Open(file.Path, LibC.WriteOnly | LibC.Create | LibC.Exclusive, 0x180) : OpenToWrite(file);
+            var isFirst = file.Found == FoundFile.None && file.Node.Content!.Count == 1;
+            using var open = isFirst ? target.Open(file.Path, LibC.WriteOnly | LibC.Create | LibC.Exclusive, 0x180) : OpenToWrite(file, cancellationToken);
             var written = 0L;
-            var isHole = request.Sparse && Images.ZeroBlobs.IsZero(content) && (!file.Existed || TryPunch(open, place));
+            var isHole = request.Sparse && Images.ZeroBlobs.IsZero(content) && (!file.HasOldContent || TryPunch(open, place));
             if (isHole) log.AddProgress(place.Length);
             for (var at = place.Offset; !isHole && at < place.Offset + place.Length; at += content.Length)
             {
                 if (at > place.Offset) cancellationToken.ThrowIfCancellationRequested();
-                written += request.Sparse && !file.Existed ? WriteData(open, content, at) : WriteAll(open, content, at);
+                written += request.Sparse && !file.HasOldContent ? WriteData(open, content, at) : WriteAll(open, content, at);
                 log.AddProgress(content.Length);
             }
 
@@ -235,21 +272,24 @@ internal sealed class RestoreBatch(IRestoreSource vault, TargetRoot target, Rest
         }
         catch (LinuxError error)
         {
-            Fail(file, error.Message);
+            FailOrPostpone(file, error);
         }
     }
 
     /// <summary>Creates or resizes a file only when its first data has arrived, so that an interruption leaves few files incomplete.</summary>
-    private Descriptor OpenToWrite(RestoredFile file)
+    private Descriptor OpenToWrite(RestoredFile file, CancellationToken cancellationToken)
     {
         lock (file)
         {
-            if (file.IsStarted) return target.Open(file.Path, LibC.ReadWrite);
-            if (file.Existed) file.Granted |= target.GrantOwner(file.Path, UnixFileMode.UserWrite);
-            var open = target.Open(file.Path, LibC.ReadWrite | (file.Existed ? 0 : LibC.Create | LibC.Exclusive), file.Existed ? 0 : 0x180u);
+            var path = file.Replacement is { } replacement ? file.Directory.Child(replacement.Name) : file.Path;
+            if (file.IsStarted || file.HasFailed) return target.Open(path, LibC.ReadWrite);
+            if (file.Replacement is not null) file.IsStarted = true; // From here on, there may be a file to discard.
+            else if (file.Existed) file.Granted |= target.GrantOwner(path, UnixFileMode.UserWrite);
+            var open = file.Replacement is not null ? Replacements.Create(file, cancellationToken)
+                : target.Open(path, LibC.ReadWrite | (file.Existed ? 0 : LibC.Create | LibC.Exclusive), file.Existed ? 0 : 0x180u);
             try
             {
-                file.BeforeWrite?.Invoke();
+                if (file.Replacement is null) file.BeforeWrite?.Invoke();
                 file.IsStarted = true;
                 if (LibC.ftruncate(open.Number, (long)file.Node.Size) == 0) return open;
                 throw LinuxError.Last("truncate");
@@ -296,7 +336,32 @@ internal sealed class RestoreBatch(IRestoreSource vault, TargetRoot target, Rest
 
     private void Finish(RestoredFile file, Descriptor open)
     {
-        if (MetadataWriter.Apply(open, isPathOnly: false, file.Node, file.Existed, file.GetsAccessList && !file.Existed) is { } wrong) log.Report(file.SnapshotPath, FileIssueKind.Metadata, wrong);
+        var isInPlace = file is { Existed: true, Replacement: null };
+        var node = file.Replacement?.Label is { } label
+            ? file.Node with { ExtendedAttributes = [.. file.Node.ExtendedAttributes, label] }
+            : file.Node;
+        if (MetadataWriter.Apply(open, isPathOnly: false, node, isInPlace, file.GetsAccessList && !isInPlace) is { } wrong)
+            log.Report(file.SnapshotPath, FileIssueKind.Metadata, wrong);
+        if (request.Sync && target.HasFuse) open.Sync();
+        if (file.Replacement is not null) Replacements.Complete(file);
+    }
+
+    /// <summary>A file without room or permission for its replacement, or that is a mount point, is written in place.</summary>
+    private void FailOrPostpone(RestoredFile file, LinuxError error)
+    {
+        lock (file)
+        {
+            var isRefused = error.Number is Errno.NoSpace or Errno.QuotaExceeded or Errno.AccessDenied
+                or Errno.NotPermitted or Errno.ReadOnlyFileSystem or Errno.Busy or Errno.CrossDevice;
+            if (file is { Found: FoundFile.Own, Replacement: { } replacement } && (isRefused || replacement.IsImpossible))
+            {
+                replacement.IsImpossible = true;
+                Replacements.Discard(file);
+                return;
+            }
+        }
+
+        Fail(file, error.Message);
     }
 
     private void Fail(RestoredFile file, string message)
@@ -304,6 +369,7 @@ internal sealed class RestoreBatch(IRestoreSource vault, TargetRoot target, Rest
         lock (file)
         {
             if (!request.DryRun) target.RevokeOwner(file.Path, file.Granted);
+            if (!request.DryRun && file.Replacement is not null) Replacements.Discard(file);
             if (file.HasFailed) return;
             file.HasFailed = true;
         }

@@ -28,6 +28,9 @@ public sealed record RestoreRequest
     /// <summary>Gets whether a dry run reports any directory in a file's place as an update, not as an error.</summary>
     internal bool FindsConflicts { get; init; }
 
+    /// <summary>Gets what to read instead of the vault, after a <see cref="RestorePreflight"/>.</summary>
+    internal PreparedSource? Prepared { get; init; }
+
     /// <summary>Gets what is done with files that exist.</summary>
     public OverwriteMode Overwrite { get; init; }
 

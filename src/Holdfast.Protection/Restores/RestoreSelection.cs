@@ -64,5 +64,5 @@ public sealed record RestoreSelection
 
     private bool HasExcludes => !Excludes.IsEmpty || !ExcludesIgnoringCase.IsEmpty;
 
-    private bool HasIncludes => !Includes.IsEmpty || !IncludesIgnoringCase.IsEmpty;
+    internal bool HasIncludes => !Includes.IsEmpty || !IncludesIgnoringCase.IsEmpty;
 }

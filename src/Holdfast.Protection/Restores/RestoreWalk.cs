@@ -25,6 +25,7 @@ internal sealed class RestoreWalk(IRestoreSource vault, TargetRoot? target, Rest
         await EndBatchAsync(isLast: true, cancellationToken);
         foreach (var (directory, snapshotPath, node) in _laterLinks) Try(snapshotPath, () => Link(directory, snapshotPath, node));
         for (var at = _directories.Count - 1; at >= 0; at--) Finish(_directories[at]);
+        if (!request.DryRun && request.Sync) Try("/", target!.SyncFuseDirectories);
         if (!request.DryRun && request.Sync && target!.Sync() is { } wrong) log.Report("/", FileIssueKind.Unreadable, $"Could not flush the restored data to disk: {wrong}");
     }
 
@@ -33,7 +34,7 @@ internal sealed class RestoreWalk(IRestoreSource vault, TargetRoot? target, Rest
         Tree tree;
         try
         {
-            tree = await Tree.LoadAsync(vault, id, cancellationToken);
+            tree = request.Prepared?.Take(id) ?? await Tree.LoadAsync(vault, id, cancellationToken);
         }
         catch (HoldfastException damaged) when (damaged.Kind is ErrorKind.NotFound or ErrorKind.Conflict)
         {
@@ -119,8 +120,8 @@ internal sealed class RestoreWalk(IRestoreSource vault, TargetRoot? target, Rest
         {
             if (!frame.IsNew) found = MakeRoomForFile(frame.Path, node);
             // A database keeps its WAL until its own data arrives, because the vault may fail to deliver that.
-            if (found != FoundFile.Own || request.DryRun) removeSidecars?.Invoke();
-            getsAccessList = found != FoundFile.Own && GivesAccessList(frame);
+            if (found == FoundFile.None || request.DryRun) removeSidecars?.Invoke();
+            getsAccessList = GivesAccessList(frame);
         }))
         {
             return;
@@ -162,14 +163,14 @@ internal sealed class RestoreWalk(IRestoreSource vault, TargetRoot? target, Rest
         return (node.DeviceId, node.Inode, content.ToHashCode());
     }
 
-    /// <summary>The file that is there and of use; what else is there is removed.</summary>
+    /// <summary>What is there. Only a directory is removed now: anything else stays until its replacement is whole.</summary>
     private FoundFile MakeRoomForFile(LinuxPath directory, Node node)
     {
         if (target?.TryStat(directory.Child(node.Name)) is not { } stat) return FoundFile.None;
         if (stat.Type == NodeType.File && stat.Links == 1) return FoundFile.Own;
         // A file with other names is never written to: those may be somebody else's, or of another file of the snapshot. With several names there too it may be as it was.
         if (stat.Type == NodeType.File && node.Links > 1 && _keptLinks.Add((stat.Device, stat.Inode))) return FoundFile.Shared;
-        MakeRoom(directory, node.Name, stat);
+        if (stat.Type == NodeType.Directory) MakeRoom(directory, node.Name, stat);
         return FoundFile.Replaced;
     }
 

@@ -16,7 +16,7 @@ internal enum FoundFile
     /// <summary>A file that has other names too: it may stay as it is, and is not written to.</summary>
     Shared,
 
-    /// <summary>Something that cannot be updated in place and is removed first.</summary>
+    /// <summary>Something that cannot be updated in place.</summary>
     Replaced,
 }
 
@@ -34,13 +34,19 @@ internal sealed class RestoredFile(LinuxPath directory, string snapshotDirectory
 
     public Node Node => node;
 
+    /// <summary>Gets or sets what takes the place of the present entry; null if the file's own name is written to.</summary>
+    public Replacement? Replacement { get; set; }
+
+    /// <summary>Gets whether what is written to has the content of the present file, and is not all holes.</summary>
+    public bool HasOldContent => Replacement?.IsClone ?? Existed;
+
     /// <summary>Gets or sets what is there: its content may be right in parts.</summary>
     public FoundFile Found { get; set; } = found;
 
     /// <summary>Gets whether it gets an access control list from its directory when it is made.</summary>
     public bool GetsAccessList => getsAccessList;
 
-    /// <summary>Gets what must be done before the existing file is first changed.</summary>
+    /// <summary>Gets what must be done before the existing file is changed or replaced.</summary>
     public Action? BeforeWrite { get; init; }
 
     /// <summary>Gets whether a file is there.</summary>

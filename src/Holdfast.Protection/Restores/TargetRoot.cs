@@ -16,7 +16,13 @@ internal sealed unsafe class TargetRoot : IDisposable
     // From the beginning on: an open file hears of every error since it was opened.
     private readonly Dictionary<ulong, Descriptor> _fileSystems;
 
-    private TargetRoot(Descriptor root) => (_root, _fileSystems) = (root, new() { [FileStat.Of(root).Device] = root });
+    private readonly List<LinuxPath> _fuseDirectories = [];
+
+    private TargetRoot(Descriptor root) =>
+        (_root, _fileSystems, HasFuse) = (root, new() { [FileStat.Of(root).Device] = root }, VolumeStat.Of(root).IsFuse);
+
+    /// <summary>Gets whether it includes a FUSE file system, where each file and directory needs its own sync.</summary>
+    public bool HasFuse { get; private set; }
 
     /// <summary>Opens it. Its own path may lead through symbolic links: the person who asks chose it.</summary>
     /// <exception cref="HoldfastException"><c>restore.target</c>.</exception>
@@ -44,6 +50,8 @@ internal sealed unsafe class TargetRoot : IDisposable
         {
             var open = Open(directory, LibC.ReadOnly | LibC.Directory);
             if (!_fileSystems.TryAdd(FileStat.Of(open).Device, open)) open.Dispose();
+            else HasFuse |= VolumeStat.Of(open).IsFuse;
+            if (HasFuse) _fuseDirectories.Add(directory);
         }
         catch (LinuxError refused) when (refused.Number == LinuxError.AccessDenied)
         {
@@ -62,6 +70,29 @@ internal sealed unsafe class TargetRoot : IDisposable
         }
 
         return wrong;
+    }
+
+    /// <summary>Syncs the directories that <see cref="Sync"/> does not reach.</summary>
+    public void SyncFuseDirectories()
+    {
+        if (!HasFuse) return;
+        foreach (var directory in _fuseDirectories)
+        {
+            using var open = Open(directory, LibC.ReadOnly | LibC.Directory);
+            open.Sync();
+        }
+
+        _root.Sync();
+    }
+
+    /// <summary>Gives a file another name in its directory, in place of what has that name.</summary>
+    public void Rename(LinuxPath directory, string name, string newName)
+    {
+        using var parent = Open(directory, LibC.PathOnly | LibC.Directory);
+        fixed (byte* from = LinuxPath.Of(name).Terminated, to = LinuxPath.Of(newName).Terminated)
+        {
+            if (LibC.renameat2(parent.Number, from, parent.Number, to, 0) != 0) throw LinuxError.Last("rename");
+        }
     }
 
     /// <summary>Whether it is the root of this machine, by whatever path it was named.</summary>
@@ -110,6 +141,7 @@ internal sealed unsafe class TargetRoot : IDisposable
         }
 
         At(directory, name, static (parent, entry, _) => LibC.mkdirat(parent, entry, 0x1C0), "mkdir");
+        if (HasFuse) _fuseDirectories.Add(path);
         return true;
     }
 

@@ -38,6 +38,22 @@ public static class BytePaths
     /// <summary>Whether the path is a directory or a symlink to one.</summary>
     public static bool IsDirectory(string path) => TypeOf(path, follow: true) == NodeType.Directory;
 
+    /// <summary>Whether a path leads to a file or a directory that is not empty, or to a disk.</summary>
+    public static bool HasContent(string path)
+    {
+        try
+        {
+            var stat = FileStat.Of(LinuxPath.Of(path), follow: true);
+            return stat.Type == NodeType.Directory
+                ? DirectoryListing.Read(LinuxPath.Of($"{path}/.")).Count > 0
+                : stat.Size > 0 || stat.Type == NodeType.BlockDevice;
+        }
+        catch (LinuxError)
+        {
+            return false;
+        }
+    }
+
     /// <summary>Reads a whole file.</summary>
     /// <exception cref="IOException">It cannot be read.</exception>
     public static byte[] ReadAllBytes(string path)

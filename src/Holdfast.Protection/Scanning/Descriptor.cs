@@ -105,6 +105,13 @@ internal sealed unsafe class Descriptor : SafeHandleMinusOneIsInvalid
         }
     }
 
+    /// <summary>Returns when the file or directory is on the disk. Some file systems cannot sync a directory.</summary>
+    public void Sync()
+    {
+        if (LibC.fsync(Number) != 0 && LinuxError.Last("sync") is { Number: not Errno.InvalidArgument } error)
+            throw error;
+    }
+
     /// <summary>Where data begin at or after a place; null when none do.</summary>
     public long? NextData(long offset)
     {

@@ -16,8 +16,15 @@ public sealed class VolumeRestore(IBlobSource source)
     /// <exception cref="HoldfastException"><c>volume.in-use</c>, <c>volume.too-small</c>, <c>volume.unwritable</c>, <c>restore.differs</c>, <c>blob.*</c>, <c>image.damaged</c>.</exception>
     public async Task<ImageRestoreResult> RunAsync(StoredImage image, string target, bool verify, IProgress<ImageProgress>? progress, CancellationToken cancellationToken)
     {
-        using var to = VolumeTarget.Open(target, image.Layout.Length);
         var restore = new ImageRestore(image, source);
+
+        // An image is written in place, so the vault must first deliver every block that differs.
+        using (var present = RehearsalTarget.Open(target, image.Layout.Length))
+        {
+            if (present is not null) await restore.RunAsync(present, progress: null, cancellationToken);
+        }
+
+        using var to = VolumeTarget.Open(target, image.Layout.Length);
         var result = await restore.RunAsync(to, progress, cancellationToken);
         if (verify) await restore.VerifyAsync(to, cancellationToken);
         return result;

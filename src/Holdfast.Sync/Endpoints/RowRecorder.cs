@@ -1,3 +1,4 @@
+using Holdfast.Protection.Scanning;
 using Holdfast.Sync.Index;
 using Holdfast.Sync.Model;
 using Holdfast.Sync.Scanning;

@@ -50,6 +50,15 @@ public static class SuspectSnapshots
         };
     }
 
+    /// <summary>Whether a snapshot is marked with a change that its history has not accepted since.</summary>
+    public static bool IsSuspect(Snapshot snapshot, IReadOnlyList<Snapshot> all) =>
+        snapshot.Facts.Suspicion is { } change
+        && change.IsOpen(HistoryOf(snapshot, all.OfHost(snapshot.Hostname)).Max(one => one.Facts.AcceptedChange));
+
+    /// <summary>Returns the snapshots of the same history that precede the change that a snapshot is marked with.</summary>
+    public static IEnumerable<Snapshot> Before(Snapshot suspect, IReadOnlyList<Snapshot> all) =>
+        HistoryOf(suspect, all.OfHost(suspect.Hostname)).Where(one => one.Time <= suspect.Facts.Suspicion?.Since);
+
     private static List<Snapshot> HistoryOf(Snapshot snapshot, IEnumerable<Snapshot> all) =>
         [
             .. from one in all

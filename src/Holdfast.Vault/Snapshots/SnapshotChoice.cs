@@ -21,20 +21,20 @@ public sealed record SnapshotChoice(string Name, string Path)
     internal bool Names(string id) => Name.Length > 0 && id.StartsWith(Name, StringComparison.OrdinalIgnoreCase);
 
     /// <summary>The snapshot that is meant. A filter holds only for <c>latest</c>: an id is an id.</summary>
+    /// <param name="warn">Is told of newer snapshots that <c>latest</c> skips.</param>
     /// <exception cref="HoldfastException"><c>snapshot.not-found</c>, <c>snapshot.ambiguous</c>.</exception>
-    public Snapshot Find(IReadOnlyCollection<Snapshot> snapshots, SnapshotFilter filter)
+    public Snapshot Find(IReadOnlyList<Snapshot> snapshots, SnapshotFilter filter, Action<string>? warn = null)
     {
-        var candidates = snapshots is SnapshotList list ? list.CandidatesFor(this, filter) : snapshots;
-        if (IsLatest)
-        {
-            // A repaired snapshot has the time of its original and lacks data, so a vault that has both offers the original.
-            return candidates.Where(snapshot => CanBeLatest(snapshot, filter))
-                .OrderBy(snapshot => snapshot.Time > filter.LatestUntil).ThenByDescending(snapshot => snapshot.Time)
-                .ThenBy(snapshot => snapshot.HasTag(ReservedTags.Repaired))
-                .ThenBy(snapshot => snapshot.Id, StringComparer.Ordinal).FirstOrDefault()
-                ?? throw new HoldfastException(ErrorKind.NotFound, "snapshot.not-found", "The vault has no matching snapshot.", "List the snapshots: holdfast snapshots");
-        }
+        if (!IsLatest)
+            return FindById(snapshots);
+        var latest = new LatestSnapshot(snapshots, filter);
+        return latest.Select(latest.Candidates).Require(warn);
+    }
 
+    /// <exception cref="HoldfastException"><c>snapshot.not-found</c>, <c>snapshot.ambiguous</c>.</exception>
+    public Snapshot FindById(IReadOnlyList<Snapshot> snapshots)
+    {
+        var candidates = snapshots is SnapshotList list ? list.WithPrefix(new(Name)) : snapshots;
         var found = candidates.Where(snapshot => Names(snapshot.Id)).Take(2).ToList();
         return found switch
         {
@@ -43,9 +43,6 @@ public sealed record SnapshotChoice(string Name, string Path)
             _ => throw Ambiguous(),
         };
     }
-
-    internal static bool CanBeLatest(Snapshot snapshot, SnapshotFilter filter) =>
-        filter.Matches(snapshot) && !snapshot.Facts.IsSafetyCopy;
 
     private HoldfastException NotFound(IEnumerable<Snapshot> snapshots)
     {

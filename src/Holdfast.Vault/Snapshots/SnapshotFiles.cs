@@ -55,14 +55,15 @@ public static class SnapshotFiles
         }
     }
 
-    /// <summary>Finds the one that is meant by <c>latest</c> or the beginning of an id.</summary>
-    /// <param name="vault">The vault.</param>
-    /// <param name="choice">What is meant.</param>
-    /// <param name="filter">Of which snapshots the latest.</param>
-    /// <param name="unreadable">Is told of each other one that cannot be read: it may be the latest, and an older one is given in its place.</param>
-    /// <param name="cancellationToken">Ends it.</param>
+    /// <summary>Finds the one that is meant by the beginning of an id.</summary>
+    /// <param name="unreadable">Is told of each other one that cannot be read.</param>
     /// <exception cref="HoldfastException"><c>snapshot.not-found</c>, <c>snapshot.ambiguous</c>; <c>vault.damaged</c> or <c>snapshot.damaged</c> when it is there and cannot be read.</exception>
-    public static async Task<Snapshot> FindAsync(VaultRepository vault, SnapshotChoice choice, SnapshotFilter filter, Action<VaultFile, HoldfastException> unreadable, CancellationToken cancellationToken)
+    public static async Task<Snapshot> FindByIdAsync(
+        VaultRepository vault,
+        SnapshotChoice choice,
+        Action<VaultFile, HoldfastException> unreadable,
+        CancellationToken cancellationToken
+    )
     {
         if (await TryLoadAsync(vault, choice.Name, cancellationToken) is { } exact) return exact;
         var damaged = new ConcurrentQueue<(VaultFile File, HoldfastException Error)>();
@@ -71,7 +72,7 @@ public static class SnapshotFiles
         var named = damaged.FirstOrDefault(one => choice.Names(one.File.Name)).Error;
         if (named is not null && !all.Any(snapshot => choice.Names(snapshot.Id))) throw named;
         foreach (var (file, error) in damaged) unreadable(file, error);
-        return choice.Find(all, filter);
+        return choice.FindById(all);
     }
 
     /// <summary>Writes one and returns it with its id. Everything it needs must be in the vault before.</summary>

@@ -24,9 +24,11 @@ public sealed record SnapshotFilter
     /// <summary>Gets whether forgotten snapshots whose time has not come are chosen too. The default is no.</summary>
     public bool Trash { get; init; }
 
-    /// <summary>Gets until when the latest snapshot may be dated. What a wrong clock dated later is the latest only where there is no other.</summary>
-    /// <value>The default is any time.</value>
-    public DateTimeOffset LatestUntil { get; init; } = DateTimeOffset.MaxValue;
+    /// <summary>Gets the present time. What a wrong clock dated later is the latest only if there is no other.</summary>
+    public DateTimeOffset Now { get; init; } = DateTimeOffset.MaxValue;
+
+    /// <summary>Gets this machine's cluster, which knows of recoveries that no snapshot repeats yet.</summary>
+    public LocalCluster? Cluster { get; init; }
 
     /// <summary>Reads <c>tag,tag</c>.</summary>
     public static IReadOnlyList<string> TagList(string text) => Model.Retention.TagLists.Parse(text);

@@ -19,22 +19,12 @@ public static class SnapshotQueries
             yield return snapshots[index];
     }
 
-    /// <summary>Returns a few snapshots, among which a choice finds the same as in the whole list.</summary>
-    internal static IEnumerable<Snapshot> CandidatesFor(
-        this SnapshotList list,
-        SnapshotChoice choice,
-        SnapshotFilter filter
-    )
-    {
-        if (!choice.IsLatest)
-            return list.WithPrefix(new(choice.Name));
-        var ofHosts = filter.Hosts.Count == 0 ? list : list.OfHosts(filter.Hosts);
-        var eligible = ofHosts.NewestFirst().Where(one => SnapshotChoice.CanBeLatest(one, filter));
-        return eligible.FirstOrDefault(one => one.Time <= filter.LatestUntil) is { } newest
-            ? ofHosts.NewestFirst().TakeWhile(one => one.Time >= newest.Time)
-            : eligible;
-    }
+    /// <summary>Returns at least the newest snapshot of each host and set of paths.</summary>
+    internal static IEnumerable<Snapshot> NewestOfEachSource(this IReadOnlyList<Snapshot> snapshots) =>
+        snapshots is SnapshotList list
+            ? Enumerable.Range(0, list.Count).Reverse().DistinctBy(at => list.BlockAt(at).Source).Select(at => list[at])
+            : snapshots;
 
-    private static SnapshotList WithPrefix(this SnapshotList list, IdPrefix prefix) =>
+    internal static SnapshotList WithPrefix(this SnapshotList list, IdPrefix prefix) =>
         list.Narrow(index => prefix.MayMatch(list.HeaderAt(index).Id));
 }

@@ -18,11 +18,11 @@ internal sealed class SnapshotReader(VaultRepository vault, Action<VaultFile, Ho
     public async Task<SnapshotList> ListAsync(CancellationToken token) =>
         await ReadAllAsync(await vault.Backend.ListIdsAsync(VaultFileKind.Snapshot, token), token);
 
-    /// <summary>Lists at least the snapshots that a choice can mean. For a short ID, the file names tell.</summary>
+    /// <summary>Lists at least the snapshots that an ID can mean. For a short one, the file names tell.</summary>
     public async Task<IReadOnlyList<Snapshot>> ListCandidatesAsync(SnapshotChoice choice, CancellationToken token)
     {
         var listed = await vault.Backend.ListIdsAsync(VaultFileKind.Snapshot, token);
-        if (choice.IsLatest || listed.Count < SnapshotCache.MinSnapshots)
+        if (listed.Count < SnapshotCache.MinSnapshots)
             return await ReadAllAsync(listed, token);
 
         var prefix = new IdPrefix(choice.Name);

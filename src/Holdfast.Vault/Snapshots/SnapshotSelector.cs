@@ -1,9 +1,10 @@
 using System.Globalization;
 using Holdfast.Model.Points;
+using Holdfast.Vault.Keeping;
 
 namespace Holdfast.Vault.Snapshots;
 
-/// <summary>Decides which snapshots a recovery or a seed may use without being given an ID (ADR 99). Pure.</summary>
+/// <summary>Chooses a snapshot wherever none is named by ID: for latest, recoveries and seeds (ADR 99). Pure.</summary>
 public sealed record SnapshotSelector(DateTimeOffset Now) : Eligibility(Now)
 {
     /// <summary>Gets the only volume that is wanted from a snapshot. The forks of its others do not count.</summary>
@@ -11,6 +12,15 @@ public sealed record SnapshotSelector(DateTimeOffset Now) : Eligibility(Now)
 
     /// <summary>Gets the keys of the only VM that is wanted from a snapshot, and of its volumes.</summary>
     public IReadOnlyList<string>? VmKeys { get; init; }
+
+    /// <summary>Gets the objections that skip no snapshot. By default, the caller decides about a suspect one.</summary>
+    public Objection Tolerated { get; init; } = Objection.Suspect;
+
+    /// <summary>Gets the objections that are tolerated if no snapshot is eligible otherwise.</summary>
+    public Objection LastResort { get; init; }
+
+    /// <summary>Gets the vault's snapshots, which tell whether a suspect change was accepted.</summary>
+    public IReadOnlyList<Snapshot> Known { get; init; } = [];
 
     /// <summary>The keys under which the forks of a snapshot's data are recorded.</summary>
     public static IEnumerable<string> ForkKeysOf(string host, SnapshotFacts facts) =>
@@ -42,8 +52,13 @@ public sealed record SnapshotSelector(DateTimeOffset Now) : Eligibility(Now)
     {
         var items = VmKeys?.Append(ForkHistory.KeyOfHost(snapshot.Hostname))
             ?? (Volume is null ? ForkKeysOf(snapshot.Hostname, snapshot.Facts) : [ForkHistory.KeyOfVolume(Volume)]);
-        return !snapshot.Facts.IsSafetyCopy && CheckBranch(snapshot.Time, items) != Objection.None;
+        return !snapshot.Facts.IsSafetyCopy
+            && !IsOfOtherCluster(snapshot)
+            && CheckBranch(snapshot.Time, items) != Objection.None;
     }
+
+    /// <summary>Whether a snapshot follows a suspect change that nobody has accepted.</summary>
+    public bool IsSuspect(Snapshot snapshot) => SuspectSnapshots.IsSuspect(snapshot, Known);
 
     public bool Accepts(Snapshot snapshot) => Check(snapshot) == Objection.None;
 
@@ -62,6 +77,7 @@ public sealed record SnapshotSelector(DateTimeOffset Now) : Eligibility(Now)
             Objection.InFuture => "it is dated in the future, unless this machine's clock is wrong",
             Objection.AfterAsOf => $"it is later than --as-of {Format(AsOf!.Value)}",
             Objection.Abandoned => "a recovery has gone back to before it",
+            Objection.Suspect => "it is suspect",
             _ => "it is incomplete or was repaired",
         };
 
@@ -70,7 +86,11 @@ public sealed record SnapshotSelector(DateTimeOffset Now) : Eligibility(Now)
     /// <param name="item">Its name in the warnings, such as <c>db/disk</c>.</param>
     public SelectedSnapshot Select(IEnumerable<Snapshot> candidates, string item)
     {
-        var ordered = candidates.OrderByDescending(one => one.Time).ThenBy(one => one.Id, StringComparer.Ordinal);
+        // A repaired snapshot has the time of its original, and lacks data.
+        var ordered = candidates
+            .OrderByDescending(one => one.Time)
+            .ThenBy(LacksData)
+            .ThenBy(one => one.Id, StringComparer.Ordinal);
         List<Snapshot> skipped = [];
         foreach (var candidate in ordered)
         {
@@ -79,7 +99,9 @@ public sealed record SnapshotSelector(DateTimeOffset Now) : Eligibility(Now)
             skipped.Add(candidate);
         }
 
-        return new(null, [.. SkipWarnings(skipped, item)]);
+        return LastResort == Objection.None
+            ? new(null, [.. SkipWarnings(skipped, item)])
+            : (this with { Tolerated = Tolerated | LastResort, LastResort = Objection.None }).Select(skipped, item);
     }
 
     /// <summary>Takes a snapshot that the user named by ID, and warns if it would not have been selected.</summary>
@@ -104,12 +126,19 @@ public sealed record SnapshotSelector(DateTimeOffset Now) : Eligibility(Now)
         select $"Snapshot {newest.ShortId} of {item}, from {Format(newest.Time)}, is skipped because {same.Key}."
             + (others == 0 ? "" : $" The same applies to {others} more.");
 
+    /// <summary>Names a snapshot and its time, for a sentence.</summary>
+    public static string Describe(Snapshot snapshot) => $"{snapshot.ShortId} from {Format(snapshot.Time)}";
+
     private static string Format(DateTimeOffset time) =>
         time.UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss'Z'", CultureInfo.InvariantCulture);
 
     private Objection Check(Snapshot one) =>
-        Check(one.Time, one.Facts.Cluster, one.DeleteAfter() is not null, one.Facts.IsSafetyCopy, LacksData(one))
-        | (IsAbandoned(one) ? Objection.Abandoned : Objection.None);
+        ~Tolerated
+        & (
+            Check(one.Time, one.Facts.Cluster, one.DeleteAfter() is not null, one.Facts.IsSafetyCopy, LacksData(one))
+            | (IsAbandoned(one) ? Objection.Abandoned : Objection.None)
+            | (!Tolerated.HasFlag(Objection.Suspect) && IsSuspect(one) ? Objection.Suspect : Objection.None)
+        );
 
     /// <summary>The VMs whose state in a snapshot a recovery has rejected, while its other data is current.</summary>
     private IEnumerable<string> AbandonedVms(Snapshot snapshot)
@@ -129,7 +158,7 @@ public sealed record SnapshotSelector(DateTimeOffset Now) : Eligibility(Now)
         foreach (var vm in AbandonedVms(snapshot))
             yield return $"Snapshot {snapshot.ShortId} of {item} holds a state of VM {vm} that a recovery has "
                 + $"rejected. Afterwards, run 'holdfast recover volume {vm}' with --as-of to take that VM back again.";
-        if (Cluster is not null && snapshot.Facts.Cluster is null)
+        if (Cluster is not null && snapshot.Facts.Cluster is null && !Tolerated.HasFlag(Objection.OtherCluster))
             yield return $"Snapshot {snapshot.ShortId} of {item} names no cluster. It was made on "
                 + $"{snapshot.Facts.Node ?? snapshot.Hostname}; if several clusters use this vault, check that it is the right one.";
         if (

@@ -1,10 +1,12 @@
+using Holdfast.Contracts.Formatting;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Protection.Databases;
+using Holdfast.Protection.Databases.Postgres;
 using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.Workers.Databases;
 
-/// <summary>Keeps a base backup that a wrong clock dated in the future from counting as the newest. Pure.</summary>
+/// <summary>Keeps what a wrong clock dated, or a recovery abandoned, from counting as the latest state. Pure.</summary>
 internal static class DatabaseBaseFilter
 {
     /// <summary>Logs stay, because they are ordered by their position and a restore needs all of them.</summary>
@@ -34,6 +36,34 @@ internal static class DatabaseBaseFilter
                 "database.no-base",
                 $"All base backups of '{database.Name}' are dated in the future.",
                 "Correct this machine's clock, or name one with --base."
+            );
+    }
+
+    /// <summary>A binary log has no timelines, so its latest state is the abandoned one until the next base backup.</summary>
+    /// <exception cref="HoldfastException">Code <c>restore.latest-abandoned</c>.</exception>
+    public static void RequireCurrent(IReadOnlyList<DatabaseSnapshot> chain, LocalCluster? cluster)
+    {
+        if (
+            chain.LastOrDefault(one => one.IsBase) is not { } newest
+            || newest.Facts.Engine == PostgresEngine.EngineName
+        )
+            return;
+        var keys = SnapshotSelector.ForkKeysOf(newest.Facts.Name, newest.Snapshot.Facts);
+        if (
+            cluster?.Made(newest.Snapshot) == true
+            && cluster.Selector.Forks.Of(keys).FirstOrDefault() is { } fork
+            && fork.At > newest.Snapshot.Time
+            && cluster.Selector.Forks.Abandons(
+                keys,
+                chain[^1].Snapshot.Time > fork.At ? fork.At : chain[^1].Snapshot.Time
+            )
+        )
+            throw new HoldfastException(
+                ErrorKind.Conflict,
+                "restore.latest-abandoned",
+                $"A recovery has taken '{newest.Facts.Name}' back to {Phrases.Instant(fork.Point)}, and it has no base "
+                    + "backup since. Its latest state in the vault is the abandoned one.",
+                $"Take a base backup, or add --target-time {fork.Point.UtcDateTime:O}."
             );
     }
 

@@ -13,11 +13,13 @@ namespace Holdfast.Workers.Databases;
 internal static class DatabaseRestorePoint
 {
     /// <summary>The database's chain. An unreadable snapshot is a warning, because it may have the newest log.</summary>
+    /// <param name="cluster">Set to refuse a latest state that a recovery has abandoned.</param>
     public static async Task<(IReadOnlyList<DatabaseSnapshot> Chain, IReadOnlyList<string> Unreadable)> ChainAsync(
         VaultRepository vault,
         DatabaseWanted database,
         Action<string> warn,
-        CancellationToken cancellationToken
+        CancellationToken cancellationToken,
+        LocalCluster? cluster = null
     )
     {
         ConcurrentQueue<string> unreadable = [];
@@ -33,6 +35,8 @@ internal static class DatabaseRestorePoint
         if (!vault.Index.TryFind(BlobKind.Tree, chain[^1].Snapshot.Tree, out _))
             await OpenedVault.LoadIndexAsync(vault, warn, cancellationToken);
         chain = await new MergedLogs(vault, warn).UntilAsync(chain, database.UntilSnapshot, cancellationToken);
+        if (database is { Time: null, Lsn: null, Transaction: null, Gtid: null, Base: null, UntilSnapshot: null })
+            DatabaseBaseFilter.RequireCurrent(chain, cluster);
         return (DatabaseBaseFilter.Apply(chain, database, new(TimeProvider.System.GetUtcNow()), warn), [.. unreadable]);
     }
 

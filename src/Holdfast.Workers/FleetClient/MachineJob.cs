@@ -249,17 +249,20 @@ internal sealed class MachineJob(
         if (!Path.IsPathRooted(job["target"]))
             throw Invalid("The target must be an absolute path.");
         var (vault, choice) = (await opened.LockedAsync(token), SnapshotChoice.Parse(Required("snapshot")));
-        var restore = await SnapshotRestore.FindAsync(vault, choice, SnapshotSelection.Any(Time), Report, Time, token);
         var options = new SnapshotRestoreOptions
         {
             Target = Required("target"),
             Includes = [.. job.All("path").Select(OtherVolumes.PatternOf)],
             CommandPrefix = MachineDirectory.CommandPrefix,
-            ConfirmOverwrite = (_, _) => Task.CompletedTask, // "allow restores" is the confirmation.
+            OwnershipByName = job["ownership-by-name"] is { } byName ? byName == "on" : null,
+            ReplacesSource = job["replace-source"] == "on",
+            ConfirmOverwrite = (_, _, _) => Task.CompletedTask, // "allow restores" is the confirmation.
         };
-        var outcome = await restore.RunAsync(options, token);
+        var filter = SnapshotSelection.Any(Time);
+        var restore = await SnapshotRestore.FindAsync(vault, choice, filter, options, Report, Time, token);
+        var outcome = await restore.RunAsync(token);
         Report.Summary = (object?)outcome.Image ?? outcome.Files;
-        if ((outcome.Failure ?? outcome.MatchFailure) is { } incomplete)
+        if ((outcome.Failure ?? outcome.Lack) is { } incomplete)
             throw incomplete;
     }
 

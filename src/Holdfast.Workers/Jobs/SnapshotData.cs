@@ -22,18 +22,26 @@ internal static class SnapshotData
     /// <param name="snapshots">The oldest first.</param>
     public static Snapshot? FindNewest(WorkerAssignment job, IReadOnlyList<Snapshot> snapshots, SnapshotFilter filter)
     {
+        var latest = new LatestSnapshot(snapshots, filter);
+        return latest.Select(OfPresentData(job, latest.Candidates, filter)).Snapshot;
+    }
+
+    private static IEnumerable<Snapshot> OfPresentData(
+        WorkerAssignment job,
+        IEnumerable<Snapshot> newestFirst,
+        SnapshotFilter filter
+    )
+    {
         // A snapshot without IDs is of the same data as the next one of its host.
         HashSet<string> replacedHosts = [];
-        foreach (var snapshot in snapshots.NewestFirst().Where(filter.Matches))
+        foreach (var snapshot in newestFirst)
         {
             var hasIds = snapshot.Facts.FileSystems.Count > 0 || DatabaseFacts.Of(snapshot) is not null;
             if (filter.Owner is not null && IsReplaced(job, snapshot))
                 replacedHosts.Add(snapshot.Hostname);
             else if (hasIds || !replacedHosts.Contains(snapshot.Hostname))
-                return snapshot;
+                yield return snapshot;
         }
-
-        return null;
     }
 
     private static bool IsReplaced(WorkerAssignment job, Snapshot snapshot)

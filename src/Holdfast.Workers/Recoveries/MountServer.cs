@@ -52,6 +52,10 @@ internal sealed class MountServer(RecoveryContext context, IRecoveryVault access
             Access = access,
             SnapshotNames = [options.Snapshot, .. options.Inside?.Options.With ?? []],
             Filter = filter(),
+            Use = new(options.Inside is null ? SnapshotChoice.Parse(options.Snapshot).Path : "")
+            {
+                IsInspection = true,
+            },
         };
         await using var session = await RecoverySession.OpenAsync(context, request, cancellationToken);
         try

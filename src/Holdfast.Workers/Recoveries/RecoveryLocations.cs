@@ -11,6 +11,8 @@ internal sealed class RecoveryLocations(Func<string> runDirectory, Func<string, 
             ? RecoveryControl.In(runDirectory())
             : new(Path.Join(UserState, "recovery-sockets"));
 
+    public AgentSocket Agent => new(runDirectory());
+
     /// <summary>The output of an instant restore that has detached.</summary>
     public string LogOf(string id) => Path.Join(Control.SocketDirectory, $"{id}.log");
 

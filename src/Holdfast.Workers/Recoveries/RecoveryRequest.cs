@@ -1,4 +1,5 @@
 using Holdfast.Contracts.Recoveries;
+using Holdfast.Protection.Restores;
 using Holdfast.Vault.Repository;
 using Holdfast.Vault.Snapshots;
 
@@ -17,6 +18,8 @@ internal sealed record RecoveryRequest(RecoveryKind Kind, string StateDirectory)
     public IReadOnlyList<string> SnapshotNames { get; init; } = [];
 
     public SnapshotFilter? Filter { get; init; }
+
+    public SnapshotUse Use { get; init; } = new();
 
     /// <summary>Gets what chooses the snapshots of a new recovery, instead of <see cref="SnapshotNames"/>.</summary>
     public Func<VaultRepository, CancellationToken, Task<IReadOnlyList<Snapshot>>>? ChooseAsync { get; init; }

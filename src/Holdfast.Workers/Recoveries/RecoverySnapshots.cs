@@ -1,6 +1,7 @@
 using Holdfast.Blocks.State;
 using Holdfast.Contracts.Recoveries;
 using Holdfast.Protection.Reporting;
+using Holdfast.Protection.Restores;
 using Holdfast.Protection.VirtualMachines;
 using Holdfast.Vault.Repository;
 using Holdfast.Vault.Snapshots;
@@ -21,18 +22,21 @@ internal static class RecoverySnapshots
         if (request.ChooseAsync is { } choose)
             return await choose(vault, cancellationToken);
 
-        var filter = request.Filter ?? SnapshotSelection.Any(context.Time);
+        var any = request.Filter ?? SnapshotSelection.Any(context.Time);
+        var choices = request.SnapshotNames.Select(SnapshotChoice.Parse).ToList();
+        var agent = choices.Exists(choice => choice.IsLatest) ? context.Locations.Agent : null;
+        var filter = await any.WithClusterAsync(agent, context.Time, cancellationToken);
         List<Snapshot> snapshots = [];
-        foreach (var choice in request.SnapshotNames.Select(SnapshotChoice.Parse))
+        foreach (var choice in choices)
         {
-            var snapshot = await SnapshotFiles.FindAsync(
+            var snapshot = await SnapshotFinder.FindAsync(
                 vault,
                 choice,
                 filter,
-                VaultWarnings.LeftOut(context.Warn),
+                request.Use,
+                context.Warn,
                 cancellationToken
             );
-            RestoreChecks.CheckCompleteness(context.Warn, choice, snapshot);
             snapshots.AddRange(Expand(snapshot, choice, request));
         }
 

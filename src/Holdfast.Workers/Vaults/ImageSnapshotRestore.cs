@@ -50,7 +50,9 @@ internal sealed class ImageSnapshotRestore(
             Directory.CreateDirectory(target);
         target = FileIn(target);
 
-        await options.ConfirmOverwrite(target == source, () => Task.FromResult(Path.Exists(target) ? target : null));
+        await options.ConfirmOverwrite(snapshot, target == source, () =>
+            Task.FromResult(Path.Exists(target) ? target : null)
+        );
         var meter = new ImageMeter(target, time);
         var result = await report.WhileAsync(
             () =>

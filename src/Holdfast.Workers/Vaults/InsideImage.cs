@@ -1,7 +1,7 @@
 using Holdfast.Blocks.ImageFiles;
 using Holdfast.Blocks.State;
 using Holdfast.Contracts.Vaults;
-using Holdfast.Protection.Reporting;
+using Holdfast.Protection.Restores;
 using Holdfast.Vault.Repository;
 using Holdfast.Vault.Snapshots;
 
@@ -43,10 +43,7 @@ internal sealed record InsideImage(InsideOptions Options)
         foreach (var other in (Options.With ?? []).Select(SnapshotChoice.Parse))
         {
             var filter = SnapshotSelection.Any(time);
-            snapshots.Add(
-                await SnapshotFiles.FindAsync(vault, other, filter, VaultWarnings.LeftOut(warn), cancellationToken)
-            );
-            RestoreChecks.CheckCompleteness(warn, other, snapshots[^1]);
+            snapshots.Add(await SnapshotFinder.FindAsync(vault, other, filter, new(), warn, cancellationToken));
         }
 
         var problems = new ProblemLog(time, warn);

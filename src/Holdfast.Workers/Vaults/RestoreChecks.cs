@@ -22,38 +22,6 @@ internal static class RestoreChecks
         ];
     }
 
-    /// <summary>Warns of a repaired or incomplete snapshot. One that missed all its data must be named by its ID.</summary>
-    public static void CheckCompleteness(Action<string> warn, SnapshotChoice choice, Snapshot snapshot)
-    {
-        if (snapshot.HasTag(ReservedTags.Repaired))
-            warn(
-                $"Snapshot {snapshot.ShortId} was repaired: files whose data was lost are missing or corrupt. Use an older snapshot or a copy of the vault for them."
-            );
-        if (snapshot.Facts.Suspicion is { } suspicion)
-            warn(
-                NameText.ForPeople(
-                    $"Snapshot {snapshot.ShortId} is suspect: {suspicion}. Restore that one for the earlier files."
-                )
-            );
-        if (!snapshot.Facts.IsIncomplete)
-            return;
-
-        var cause = snapshot.Facts.MissedSources is { Count: > 0 } missed
-            ? $"it has no data from {NameText.ForPeople(string.Join(", ", missed))}"
-            : "its backup could not read some files";
-        if (choice.Name == "latest" && snapshot.Facts is { MissedSources.Count: > 0, UsedBytes: 0 })
-        {
-            throw new HoldfastException(
-                ErrorKind.Conflict,
-                "restore.latest-empty",
-                $"The latest snapshot, {snapshot.ShortId}, is from a failed backup: {cause}.",
-                "Nothing was changed. Choose a snapshot ID from 'holdfast snapshots'."
-            );
-        }
-
-        warn($"Snapshot {snapshot.ShortId} is incomplete: {cause}. 'holdfast snapshots' lists the others.");
-    }
-
     public static HoldfastException WouldOverwrite(string path) =>
         new HoldfastException(
             ErrorKind.Conflict,

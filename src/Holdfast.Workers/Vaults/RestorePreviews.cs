@@ -31,26 +31,14 @@ internal static class RestorePreviews
         await using var vault = await new HelperVaults(context).OpenAsync(request.Vault, stop);
         var report = new PreviewReport(context);
         var actions = new ResultList<RestoreActionLine>(line => line.Path);
-        var restore = await SnapshotRestore.FindAsync(
-            await vault.LockedAsync(stop),
-            SnapshotChoice.Parse(request.Snapshot),
-            SnapshotSelection.Any(context.Time),
-            report,
-            context.Time,
-            stop
-        );
-        if (
-            request is { Inside: false, Includes: [] }
-            && await restore.PreviewImageAsync(request.Target, stop) is { } image
-        )
-            return image;
-
         var options = new SnapshotRestoreOptions
         {
             Target = request.Target,
             Includes = request.Includes,
             Inside = InsideImage.If(request.Inside, request.InsideOptions),
-            ConfirmOverwrite = (_, _) => Task.CompletedTask,
+            OwnershipByName = request.OwnershipByName,
+            ReplacesSource = request.ReplaceSource,
+            ConfirmOverwrite = (_, _, _) => Task.CompletedTask,
             DryRun = action =>
                 actions.Add(
                     new(
@@ -61,7 +49,14 @@ internal static class RestorePreviews
                     )
                 ),
         };
-        var outcome = await restore.RunAsync(options, stop);
+        var (choice, time) = (SnapshotChoice.Parse(request.Snapshot), context.Time);
+        var filter = await FilterAsync(context, stop);
+        var repository = await vault.LockedAsync(stop);
+        var restore = await SnapshotRestore.FindAsync(repository, choice, filter, options, report, time, stop);
+        if (request is { Inside: false, Includes: [] } && await restore.PreviewImageAsync(stop) is { } image)
+            return image;
+
+        var outcome = await restore.RunAsync(stop);
         var preview = new RestorePreview(actions.ToArray(), report.Issues.ToArray(), outcome.Files!);
         return outcome.Failure is { } failure ? throw failure : preview;
     }
@@ -75,7 +70,14 @@ internal static class RestorePreviews
         var (database, target) = (request.Database, DatabaseRestorePoint.TargetOf(request.Database));
         await using var vault = await new HelperVaults(context).OpenAsync(request.Vault, stop);
         var repository = await vault.LockedAsync(stop);
-        var (chain, unreadable) = await DatabaseRestorePoint.ChainAsync(repository, database, context.Warn, stop);
+        var cluster = (await FilterAsync(context, stop)).Cluster;
+        var (chain, unreadable) = await DatabaseRestorePoint.ChainAsync(
+            repository,
+            database,
+            context.Warn,
+            stop,
+            cluster
+        );
         var engine = DatabaseEngines.Of(chain[0].Facts, programs: null, context.Time);
         var restore = new DatabaseRestoreRequest
         {
@@ -101,7 +103,14 @@ internal static class RestorePreviews
         var (database, target) = (request.Database, DatabaseRestorePoint.TargetOf(request.Database));
         await using var vault = await new HelperVaults(context).OpenAsync(request.Vault, stop);
         var repository = await vault.LockedAsync(stop);
-        var (chain, unreadable) = await DatabaseRestorePoint.ChainAsync(repository, database, context.Warn, stop);
+        var cluster = (await FilterAsync(context, stop)).Cluster;
+        var (chain, unreadable) = await DatabaseRestorePoint.ChainAsync(
+            repository,
+            database,
+            context.Warn,
+            stop,
+            cluster
+        );
         var engine = DatabaseEngines.Of(chain[0].Facts, programs: null, context.Time);
         var file = Path.GetFullPath(request.Target);
         var restored = await new DatabaseRehearsal(engine, repository, context.Time).DumpAsync(
@@ -119,6 +128,9 @@ internal static class RestorePreviews
         );
         return DatabaseTexts.Info(database.Only!, file, dryRun: true, restored, unreadable);
     }
+
+    private static Task<SnapshotFilter> FilterAsync(HelperContext context, CancellationToken stop) =>
+        SnapshotSelection.Any(context.Time).WithClusterAsync(SnapshotSelection.LocalAgent, context.Time, stop);
 
     private sealed class PreviewReport(HelperContext context) : IOperationReport
     {

@@ -1,7 +1,7 @@
 using System.IO.Enumeration;
 using System.Runtime.CompilerServices;
 using Holdfast.Blocks.ImageFiles;
-using Holdfast.Protection.Reporting;
+using Holdfast.Protection.Restores;
 using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Browsing;
 using Holdfast.Vault.Repository;
@@ -24,13 +24,8 @@ internal sealed class SnapshotBrowser(VaultRepository vault, Action<string> warn
         [EnumeratorCancellation] CancellationToken cancellationToken
     )
     {
-        var snapshot = await SnapshotFiles.FindAsync(
-            vault,
-            choice,
-            filter,
-            VaultWarnings.LeftOut(warn),
-            cancellationToken
-        );
+        var use = new SnapshotUse(inside is null ? choice.Path : "") { IsInspection = true };
+        var snapshot = await SnapshotFinder.FindAsync(vault, choice, filter, use, warn, cancellationToken);
         var path = directory ?? choice.Path;
         await using var image = inside is null
             ? null
@@ -66,10 +61,10 @@ internal sealed class SnapshotBrowser(VaultRepository vault, Action<string> warn
         string first,
         string second,
         bool metadata,
+        SnapshotFilter filter,
         [EnumeratorCancellation] CancellationToken cancellationToken
     )
     {
-        var all = await SnapshotFiles.ListAsync(vault, VaultWarnings.LeftOut(warn), cancellationToken);
         var (before, after) = (SnapshotChoice.Parse(first), SnapshotChoice.Parse(second));
         var (old, now, path) = (await RootAsync(before), await RootAsync(after), before.Path.TrimEnd('/'));
         await foreach (var one in TreeDifference.CompareAsync(vault, old, now, path, metadata, cancellationToken))
@@ -77,7 +72,8 @@ internal sealed class SnapshotBrowser(VaultRepository vault, Action<string> warn
 
         async Task<BlobId> RootAsync(SnapshotChoice choice)
         {
-            var root = choice.Find(all, SnapshotFilter.All).Tree;
+            var use = new SnapshotUse(choice.Path) { IsInspection = true };
+            var root = (await SnapshotFinder.FindAsync(vault, choice, filter, use, warn, cancellationToken)).Tree;
             var node = await TreePath.FindAsync(vault, root, choice.Path, cancellationToken);
             return node is null
                 ? root

@@ -5,6 +5,7 @@ using Holdfast.Contracts.Formatting;
 using Holdfast.Protection.Images;
 using Holdfast.Protection.Machines;
 using Holdfast.Protection.Reporting;
+using Holdfast.Protection.Restores;
 using Holdfast.Protection.VirtualMachines;
 using Holdfast.Vault.Repository;
 using Holdfast.Vault.Snapshots;
@@ -20,9 +21,7 @@ internal sealed class SnapshotExport(VaultRepository vault, IOperationReport rep
         CancellationToken cancellationToken
     )
     {
-        var leftOut = VaultWarnings.LeftOut(report.Warn);
-        var snapshot = await SnapshotFiles.FindAsync(vault, choice, filter, leftOut, cancellationToken);
-        RestoreChecks.CheckCompleteness(report.Warn, choice, snapshot);
+        var snapshot = await SnapshotFinder.FindAsync(vault, choice, filter, new(), report.Warn, cancellationToken);
         if (choice.Path.Length > 0 && snapshot.Facts.VmDisks.Count == 0)
             throw new UsageException("image-option", "An export is of a whole image.", $"Remove ':{choice.Path}'.");
         return VmSnapshot.SelectDisk(snapshot, choice.Path);

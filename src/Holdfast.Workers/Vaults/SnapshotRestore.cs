@@ -3,6 +3,7 @@ using Holdfast.Contracts.Formatting;
 using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Protection.Backups;
 using Holdfast.Protection.Coverage;
+using Holdfast.Protection.Images;
 using Holdfast.Protection.Reporting;
 using Holdfast.Protection.Restores;
 using Holdfast.Protection.Scanning;
@@ -15,15 +16,18 @@ using Holdfast.Vault.Trees;
 namespace Holdfast.Workers.Vaults;
 
 /// <summary>Restores the files or the image of a snapshot, for the CLI and for restore jobs.</summary>
-/// <param name="directory">The directory in the snapshot to restore; empty for all of it.</param>
 internal sealed class SnapshotRestore(
     VaultRepository vault,
     Snapshot snapshot,
-    string directory,
+    SnapshotChoice choice,
+    SnapshotFilter filter,
+    SnapshotRestoreOptions asked,
     IOperationReport report,
     TimeProvider time
 )
 {
+    private readonly List<string> _warnings = [];
+
     public Snapshot Snapshot => snapshot;
 
     private string RepairNote => RepairNoteOf(snapshot);
@@ -31,41 +35,66 @@ internal sealed class SnapshotRestore(
     public static string RepairNoteOf(Snapshot snapshot) =>
         snapshot.HasTag(ReservedTags.Repaired) ? "; the snapshot was repaired and lacks data" : "";
 
-    /// <summary>Finds the snapshot, and warns if it is incomplete.</summary>
+    /// <summary>Finds the snapshot, and warns of what it lacks.</summary>
     public static async Task<SnapshotRestore> FindAsync(
         VaultRepository vault,
         SnapshotChoice choice,
         SnapshotFilter filter,
+        SnapshotRestoreOptions options,
         IOperationReport report,
         TimeProvider time,
         CancellationToken cancellationToken
     )
     {
-        var found = await SnapshotFiles.FindAsync(
+        var use = options.Inside is null ? new SnapshotUse(choice.Path) { Selection = options.Selection } : new();
+        List<string> warnings = [];
+        var found = await SnapshotFinder.FindAsync(
             vault,
             choice,
             filter,
-            VaultWarnings.LeftOut(report.Warn),
+            use with
+            {
+                Target = options.Target,
+            },
+            warnings.Add,
             cancellationToken
         );
-        RestoreChecks.CheckCompleteness(report.Warn, choice, found);
-        return new(vault, found, choice.Path, report, time);
+        var restore = new SnapshotRestore(vault, found, choice, filter, options, report, time);
+        warnings.ForEach(restore.Warn);
+        return restore;
     }
 
-    public async Task<RestoreOutcome> RunAsync(SnapshotRestoreOptions options, CancellationToken cancellationToken) =>
-        options.Inside is { } inside ? await RestoreInsideAsync(inside, options, cancellationToken)
-        :
-        // A directory in an image snapshot selects the files that the image consists of.
-        directory.Length == 0
-        && await ImageSnapshot.FindAsync(vault, snapshot, cancellationToken) is { } image
-            ? await new ImageSnapshotRestore(vault, snapshot, report, time).RunAsync(image, options, cancellationToken)
-        : await RestoreFilesAsync(options, directory, inside: null, cancellationToken);
+    public async Task<RestoreOutcome> RunAsync(CancellationToken cancellationToken)
+    {
+        var outcome =
+            asked.Inside is { } inside ? await RestoreInsideAsync(inside, asked, cancellationToken)
+            : await FindImageAsync(cancellationToken) is { } image
+                ? await new ImageSnapshotRestore(vault, snapshot, report, time).RunAsync(
+                    image,
+                    asked,
+                    cancellationToken
+                )
+            : await RestoreFilesAsync(asked, choice.Path, inside: null, cancellationToken);
+        var repaired = SnapshotDefects.RepairFailure(snapshot, asked.DryRun is null ? asked.Target : null);
+        return outcome with { Lack = repaired ?? outcome.Lack };
+    }
 
     /// <summary>Previews the restore of a whole image. Null if the snapshot holds files.</summary>
-    public async Task<RestorePreview?> PreviewImageAsync(string target, CancellationToken cancellationToken) =>
-        directory.Length == 0 && await ImageSnapshot.FindAsync(vault, snapshot, cancellationToken) is { } image
-            ? new ImageSnapshotRestore(vault, snapshot, report, time).Preview(image, target)
+    public async Task<RestorePreview?> PreviewImageAsync(CancellationToken cancellationToken) =>
+        await FindImageAsync(cancellationToken) is { } image
+            ? new ImageSnapshotRestore(vault, snapshot, report, time).Preview(image, asked.Target)
             : null;
+
+    // A directory in an image snapshot selects the files that the image consists of.
+    private async Task<StoredImage?> FindImageAsync(CancellationToken cancellationToken) =>
+        choice.Path.Length == 0 ? await ImageSnapshot.FindAsync(vault, snapshot, cancellationToken) : null;
+
+    /// <summary>Also keeps the warning for the summary, which is all that a preview shows.</summary>
+    private void Warn(string message)
+    {
+        _warnings.Add(message);
+        report.Warn(message);
+    }
 
     private async Task<RestoreOutcome> RestoreInsideAsync(
         InsideImage inside,
@@ -75,12 +104,13 @@ internal sealed class SnapshotRestore(
     {
         if (options.ConfirmDelete is not null)
             throw new UsageException("invalid", "--delete cannot be combined with --inside.", "Remove --delete.");
-        if (options.OwnershipByName)
+        if (options.OwnershipByName == true)
             throw new UsageException(
                 "invalid",
                 "--ownership-by-name cannot be combined with --inside, because an image has only numbers.",
                 "Remove --ownership-by-name."
             );
+        var directory = choice.Path;
         string[] includes = [.. options.Includes, .. options.IncludesIgnoringCase];
         var paths = directory.Trim('/').Length > 0 || includes.Length == 0 ? [InsideImage.Rooted(directory)] : includes;
         await using var image = await inside.OpenAsync(vault, snapshot, paths, report.Warn, time, cancellationToken);
@@ -127,7 +157,7 @@ internal sealed class SnapshotRestore(
 
         FileIssue? firstIssue = null;
         var (source, root) = (inside ?? (IBlobSource)vault, inside?.Root ?? snapshot.Tree);
-        var accounts = options.OwnershipByName ? new AccountMap(snapshot.Facts) : null;
+        var accounts = options.OwnershipByName == true ? new AccountMap(snapshot.Facts) : null;
         var request = new RestoreRequest
         {
             Accounts = accounts,
@@ -155,10 +185,19 @@ internal sealed class SnapshotRestore(
             Overwrite = options.Overwrite,
         };
         var syncs = await SyncsInTarget.FindAsync(source, request, cancellationToken);
-        foreach (var warning in syncs.Warnings)
-            report.Warn(warning);
         request = request with { Selection = request.Selection with { Untouched = syncs.StateInUse } };
-        options.ConfirmDelete?.Invoke();
+        var preflight = new RestorePreflight(snapshot, directory, options.Target)
+        {
+            HasChosenOwners = options.OwnershipByName is not null,
+            ReplacesSource = options.ReplacesSource,
+            Cluster = filter.Cluster,
+        };
+        request = inside is null
+            ? await preflight.RunAsync(vault, request, Warn, cancellationToken)
+            : await preflight.RunAsync(inside, request, Warn, cancellationToken);
+        foreach (var warning in syncs.Warnings)
+            Warn(warning);
+        options.ConfirmDelete?.Invoke(snapshot);
         if (request.DeleteIn is { Paths.Count: 0 })
             report.Warn("--delete has no effect: no directory here was backed up as a whole.");
         if (request.DryRun)
@@ -166,7 +205,7 @@ internal sealed class SnapshotRestore(
         else
         {
             var inPlace = inside is null && BytePaths.Absolute(request.Target) == BytePaths.Absolute("/" + directory);
-            await options.ConfirmOverwrite(inPlace, async () =>
+            await options.ConfirmOverwrite(snapshot, inPlace, async () =>
                 await NewRestore().FindConflictAsync(request, cancellationToken) is { } path
                     ? request.Target.TrimEnd('/') + path
                     : null
@@ -183,9 +222,7 @@ internal sealed class SnapshotRestore(
             inside is null && request is { DryRun: true, Target: "/" }
                 ? await RelativeSources.FindAsync(vault, snapshot, cancellationToken)
                 : null;
-        var targetWarnings = targetCheck.Warnings();
-        targetWarnings.ForEach(report.Warn);
-        targetWarnings.AddRange(syncs.Warnings);
+        targetCheck.Warnings().ForEach(Warn);
         var elapsed = time.GetElapsedTime(started);
         return new(
             [.. Summarize(request, result, elapsed)],
@@ -207,9 +244,9 @@ internal sealed class SnapshotRestore(
                 relative,
                 result.Skipped,
                 LacksData(result) ? "incomplete" : "completed",
-                targetWarnings.Count > 0 ? targetWarnings : null
+                _warnings.Count > 0 ? _warnings : null
             ),
-            MatchFailure: mismatch,
+            Lack: mismatch,
             Failure: result.Failures == 0
                 ? null
                 : new HoldfastException(
@@ -257,7 +294,7 @@ internal sealed class SnapshotRestore(
                 $"{list} With SNAPSHOT:DIR, patterns are relative to DIR. "
                     + "If the vault has several sources, 'latest' may be a backup of another one."
             );
-        if (result.Unmatched.Count > 0 || result is { Files: 0, Deleted: 0, Failures: 0 })
+        if (result is { Unmatched.Count: 0, Files: 0, Deleted: 0, Failures: 0 })
             warn(message);
         var hint = request.DryRun ? list : $"The rest was restored. {list}";
         return result.Unmatched.Count > 0 ? new(ErrorKind.NotFound, "restore.partial-match", message, hint) : null;

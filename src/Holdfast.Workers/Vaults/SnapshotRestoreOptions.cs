@@ -1,5 +1,6 @@
 using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Protection.Restores;
+using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.Workers.Vaults;
 
@@ -17,8 +18,13 @@ internal sealed record SnapshotRestoreOptions
     public IReadOnlyList<string> ExcludesIgnoringCase { get; init; } = [];
     public bool Verify { get; init; }
     public bool NoSparse { get; init; }
-    public bool OwnershipByName { get; init; }
     public OverwriteMode Overwrite { get; init; }
+
+    /// <summary>Gets whether owners go by name or by number. Null keeps numbers that are no other account here.</summary>
+    public bool? OwnershipByName { get; init; }
+
+    /// <inheritdoc cref="RestorePreflight.ReplacesSource"/>
+    public bool ReplacesSource { get; init; }
 
     /// <summary>Gets what precedes a command in a hint, so that the command finds the vault.</summary>
     public string CommandPrefix { get; init; } = "";
@@ -36,7 +42,7 @@ internal sealed record SnapshotRestoreOptions
         };
 
     /// <summary>Gets the guard for deleting files that are not in the snapshot. Without one, nothing is deleted.</summary>
-    public Action? ConfirmDelete { get; init; }
+    public Action<Snapshot>? ConfirmDelete { get; init; }
 
     /// <summary>Gets what receives the actions of a dry run. Null for a real restore.</summary>
     public Action<RestoreAction>? DryRun { get; init; }
@@ -51,7 +57,7 @@ internal sealed record SnapshotRestoreOptions
         : Includes.Count > 0 ? "--include"
         : IncludesIgnoringCase.Count > 0 ? "--iinclude"
         : ConfirmDelete is not null ? "--delete"
-        : OwnershipByName ? "--ownership-by-name"
+        : OwnershipByName == true ? "--ownership-by-name"
         : NoSparse ? "--no-sparse"
         : Overwrite != OverwriteMode.Always ? "--overwrite"
         : null;
@@ -59,15 +65,15 @@ internal sealed record SnapshotRestoreOptions
 
 /// <param name="inPlace">Whether the target is the original location.</param>
 /// <param name="findConflict">Returns a file that the restore would overwrite, or null. It may read the whole target.</param>
-internal delegate Task OverwriteGuard(bool inPlace, Func<Task<string?>> findConflict);
+internal delegate Task OverwriteGuard(Snapshot snapshot, bool inPlace, Func<Task<string?>> findConflict);
 
 /// <summary>A restore that ran to its end: either <paramref name="Files"/> or <paramref name="Image"/> is set.</summary>
 /// <param name="Failure">Set if some files could not be restored.</param>
-/// <param name="MatchFailure">Set if some includes matched nothing. The caller decides whether that fails.</param>
+/// <param name="Lack">Set if the snapshot lacks something that was asked for.</param>
 internal sealed record RestoreOutcome(
     IReadOnlyList<string> Summary,
     RestoreSummaryLine? Files = null,
     ImageRestoreSummaryLine? Image = null,
     HoldfastException? Failure = null,
-    HoldfastException? MatchFailure = null
+    HoldfastException? Lack = null
 );

@@ -90,7 +90,7 @@ internal static class VaultListings
             return [await DescribeAsync(exact)];
         var omit = VaultWarnings.LeftOut(text => context.Warn(HelperWarningKind.ItemOmitted, text));
         var all = await SnapshotFiles.ListAsync(vault.Repository, omit, stop);
-        var filter = SnapshotSelection.Any(context.Time) with { Trash = true };
+        var filter = await SnapshotSelection.ForHelperAsync(request.Snapshot, context.Time, stop) with { Trash = true };
         var chosen = SnapshotSelection.Choose(all, request.Snapshot is { } name ? [name] : [], filter);
         if (request.FindImage && chosen is [var only])
             return [await DescribeAsync(only)];
@@ -174,7 +174,8 @@ internal static class VaultListings
     {
         await using var vault = await new HelperVaults(context).OpenAsync(request.Vault, stop);
         var browser = new SnapshotBrowser(await vault.LockedAsync(stop), context.Warn, context.Time);
-        var (choice, filter) = (SnapshotChoice.Parse(request.Snapshot), SnapshotSelection.Any(context.Time));
+        var choice = SnapshotChoice.Parse(request.Snapshot);
+        var filter = await SnapshotSelection.ForHelperAsync(request.Snapshot, context.Time, stop);
         var lines = new ResultList<NodeLine>(line => line.Path);
         await foreach (
             var found in browser.ListAsync(
@@ -231,7 +232,8 @@ internal static class VaultListings
         await using var vault = await new HelperVaults(context).OpenAsync(request.Vault, stop);
         var browser = new SnapshotBrowser(await vault.LockedAsync(stop), context.Warn, context.Time);
         var lines = new ResultList<DifferenceLine>(line => line.Path);
-        await foreach (var difference in browser.CompareAsync(request.Before, request.After, metadata: false, stop))
+        var filter = await SnapshotSelection.ForHelperAsync(request.After, context.Time, stop);
+        await foreach (var difference in browser.CompareAsync(request.Before, request.After, false, filter, stop))
             lines.Add(difference.ToLine());
         return lines.ToArray();
     }

@@ -4,6 +4,7 @@ using Holdfast.Cli.Vaults;
 using Holdfast.Contracts.Databases;
 using Holdfast.Contracts.Formatting;
 using Holdfast.Protection.Databases;
+using Holdfast.Protection.Restores;
 using Holdfast.Workers.Databases;
 
 namespace Holdfast.Cli.Databases;
@@ -40,6 +41,8 @@ internal static class DatabaseDumpCommand
                 run.Report.Result(info, DatabasesJson.Default.DatabaseDumpInfo, done => run.Report.Line(done.DryRun
                     ? $"Would dump '{done.Database}' to {done.File} from base {done.Base[..8]} and {Phrases.Count(done.Logs, "file", "files")} of {EngineCapabilities.LogNameOf(done.Engine)}, using {SizeText.Format(done.Bytes)} of scratch space. Nothing was written."
                     : $"Dumped '{done.Database}' to {done.File}: {SizeText.Format(done.Bytes)}."));
+                var written = info.DryRun ? null : file;
+                if (SnapshotDefects.RepairFailure(restored.Base.Snapshot, written) is { } failure) throw failure;
             });
     }
 

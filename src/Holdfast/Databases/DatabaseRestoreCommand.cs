@@ -67,6 +67,8 @@ internal static class DatabaseRestoreCommand
                 if (request.DryRun) run.Report.WarnAll(RestoreTargetCheck.OfWhole(restored.Folder, restored.Bytes));
                 run.Report.Result(DatabaseTexts.Info(run.Get(name), request, restored, unreadable), DatabasesJson.Default.DatabaseRestoreInfo,
                     done => Draw(run.Report, done, run.Surroundings.Environment(CommandJob.AttemptVariable) is not null));
+                var written = request.DryRun ? null : restored.Folder;
+                if (SnapshotDefects.RepairFailure(restored.Base.Snapshot, written) is { } failure) throw failure;
                 return (int)ExitCode.Ok;
 
                 async Task<(DatabaseRestoreRequest, IReadOnlyList<string>)> RequestAsync(VaultRepository repository, CancellationToken token)

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Holdfast.Cli.CommandLine;
+using Holdfast.Cli.Vaults;
 using Holdfast.Cluster.Calendars;
 using Holdfast.Contracts.Databases;
 using Holdfast.Contracts.Nodes;
@@ -69,8 +70,15 @@ internal sealed class TargetOptions
         new(run.Get(_time), run.Get(_place), run.Get(_transaction), run.Get(_timeline), job);
 
     /// <summary>The chain of the database that is meant. Of a snapshot that cannot be read the person is told: it may have the newest log.</summary>
-    public Task<(IReadOnlyList<DatabaseSnapshot> Chain, IReadOnlyList<string> Unreadable)> ChainAsync(Invocation run, VaultRepository vault, string name, CancellationToken cancellationToken) =>
-        DatabaseRestorePoint.ChainAsync(vault, Read(run, name), warning => run.Report.WarnAll([warning]), cancellationToken);
+    /// <param name="isTest">Whether it is only verified, which goes on with an abandoned state.</param>
+    public async Task<(IReadOnlyList<DatabaseSnapshot> Chain, IReadOnlyList<string> Unreadable)> ChainAsync(
+        Invocation run, VaultRepository vault, string name, CancellationToken cancellationToken, bool isTest = false)
+    {
+        var wanted = Read(run, name);
+        var filter = await SnapshotChoiceOptions.WithClusterAsync(run, new(), !isTest, cancellationToken);
+        return await DatabaseRestorePoint.ChainAsync(
+            vault, wanted, warning => run.Report.WarnAll([warning]), cancellationToken, filter.Cluster);
+    }
 
     /// <summary>Gets the last snapshot to use.</summary>
     public string? Until(Invocation run) => run.Get(_until);

@@ -3,6 +3,7 @@ using Holdfast.Blocks.Exports;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.DryRuns;
 using Holdfast.Cli.Vaults;
+using Holdfast.Protection.Restores;
 using Holdfast.Vault.Snapshots;
 using Holdfast.Workers.Vaults;
 
@@ -60,23 +61,26 @@ internal static class ExportCommand
                     var vault = await opened.LockedAsync(cancellationToken);
                     var export = new SnapshotExport(vault, new RunDisplay(run), run.Surroundings.Time);
                     var choice = SnapshotChoice.Parse(run.Get(name));
+                    var which = await filter.ReadAsync(run, [run.Get(name)], cancellationToken);
                     if (run.IsDryRun)
                     {
-                        var snapshot = await export.FindAsync(choice, filter.Read(run), cancellationToken);
+                        var snapshot = await export.FindAsync(choice, which, cancellationToken);
                         ImageExport.ValidateTarget(Path.GetFullPath(path), run.Get(overwrite));
                         DryRun.Show(run, FilePreviews.Write(path, $"snapshot {snapshot.ShortId} as {run.Get(format)}"));
                         return;
                     }
 
-                    var (summary, _) = await export.RunAsync(
+                    var (summary, exported) = await export.RunAsync(
                         choice,
-                        filter.Read(run),
+                        which,
                         new(run.Get(format)!, Path.GetFullPath(path), run.Get(overwrite)) { Image = image.Read(run) },
                         cancellationToken
                     );
                     run.Report.Result(summary, ExportJson.Default.ExportSummary, _ =>
                         run.Report.Info(summary.Describe())
                     );
+                    if (SnapshotDefects.RepairFailure(exported, summary.Target) is { } failure)
+                        throw failure;
                 }
             );
     }

@@ -78,12 +78,17 @@ internal static class FleetPreviews
         string name,
         FleetRestoreRequest request,
         CancellationToken stop
-    ) =>
+    )
+    {
+        var planned = await agent.CallAsync(FleetApi.DescribeRestore.At(name), request, stop);
+        var id = planned.Snapshot ?? request.Snapshot;
+        return
         [
-            $"Would restore {await DescribeSnapshotAsync(agent, name, request.Snapshot, minimumDigits: 4, stop)}.",
+            $"Would restore {await DescribeSnapshotAsync(agent, name, id, minimumDigits: 4, stop)}.",
             $"It would overwrite existing files in {request.Target}, if the machine allows restores.",
             .. DryRun.List("Only these paths", request.Paths ?? []),
         ];
+    }
 
     public static async Task<string[]> CompleteRecoveryAsync(NodeApiClient agent, CancellationToken stop) =>
         (await agent.CallAsync(FleetApi.Get, stop)).Server?.RetentionPausedSince is { } since
@@ -115,12 +120,7 @@ internal static class FleetPreviews
     )
     {
         var all = (await agent.CallAsync(FleetApi.ListSnapshots.At(machine), stop)).Snapshots;
-        var matches =
-            id == "latest"
-                ? all.Where(one => one is { State: FleetRunState.Completed, Damaged: false })
-                    .OrderBy(one => one.Arrived)
-                    .TakeLast(1)
-                : all.Where(one => one.Id.StartsWith(id, StringComparison.Ordinal));
+        var matches = all.Where(one => one.Id.StartsWith(id, StringComparison.Ordinal));
         return id.Length >= minimumDigits && matches.ToList() is [var snapshot]
             ? $"snapshot {snapshot.Id[..8]} of machine {machine}, from {Phrases.Instant(snapshot.Arrived)}"
             : throw new HoldfastException(

@@ -3,6 +3,7 @@ using Holdfast.Blocks.ImageFiles;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.DryRuns;
 using Holdfast.Cli.Mounts;
+using Holdfast.Protection.Restores;
 using Holdfast.Protection.Scanning;
 using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Browsing;
@@ -35,8 +36,9 @@ internal static class DumpCommand
                 await using var opened = await access.OpenAsync(run, cancellationToken);
                 var vault = await opened.ReadableAsync(cancellationToken);
                 var choice = SnapshotChoice.Parse(run.Get(name));
-                var snapshot = await SnapshotFiles.FindAsync(vault, choice, filter.Read(run), LockedVault.LeftOut(run), cancellationToken);
-                RestoreChecks.CheckCompleteness(run.Report.Warn, choice, snapshot);
+                var use = insideImage is null ? new SnapshotUse(choice.Path) { Entry = run.Get(file) } : new();
+                var which = await filter.ReadAsync(run, [run.Get(name)], cancellationToken);
+                var snapshot = await SnapshotFinder.FindAsync(vault, choice, which, use, run.Report.Warn, cancellationToken);
                 var wanted = $"{choice.Path}/{run.Get(file)}";
                 await using var image = insideImage is null ? null : await insideImage.OpenAsync(vault, snapshot, [InsideImage.Rooted(wanted)], run.Report.Warn, run.Surroundings.Time, cancellationToken);
                 wanted = image is null ? wanted : await image.ResolveAsync(wanted, explainsLinks: true, cancellationToken);
@@ -61,15 +63,14 @@ internal static class DumpCommand
                     return;
                 }
 
+                // The file is written in place, so the vault must first deliver all of its new content.
+                if (run.Get(target) is { } present && BytePaths.HasContent(present)) await WriteAsync(Stream.Null);
                 await using var sink = run.Get(target) is { } path ? Create(path) : run.Surroundings.OpenOutput();
                 // Not disposed: after a write that failed it would try that once more, and its fault would be the one that is told.
                 var output = new BufferedStream(sink, BufferBytes);
                 try
                 {
-                    if (node is { Type: NodeType.File }) await TreeDump.WriteFileAsync(source, node, output, cancellationToken);
-                    else if (run.Get(archive) != "zip")
-                        await TreeDump.WriteTarAsync(source, node?.Subtree ?? root, output, cancellationToken);
-                    else if (!await ZipExport.WriteAsync(source, node?.Subtree ?? root, output, cancellationToken))
+                    if (!await WriteAsync(output))
                         run.Report.Warn($"The archive omits the entries that its file {ZipExport.SkippedList} lists.");
                     await output.FlushAsync(cancellationToken);
                 }
@@ -79,6 +80,15 @@ internal static class DumpCommand
                 }
 
                 if (leftOut.Count > 0) throw new HoldfastException(ErrorKind.Conflict, "restore.incomplete", $"The archive is incomplete. {leftOut.First()}", "Its other files are intact.");
+                if (SnapshotDefects.RepairFailure(snapshot, run.Get(target) ?? "standard output") is { } failure) throw failure;
+
+                async Task<bool> WriteAsync(Stream to)
+                {
+                    if (node is { Type: NodeType.File }) await TreeDump.WriteFileAsync(source, node, to, cancellationToken);
+                    else if (run.Get(archive) != "zip") await TreeDump.WriteTarAsync(source, node?.Subtree ?? root, to, cancellationToken);
+                    else return await ZipExport.WriteAsync(source, node?.Subtree ?? root, to, cancellationToken);
+                    return true;
+                }
             });
     }
 

@@ -27,7 +27,7 @@ internal static class FindCommand
                     await opened.ReadableAsync(cancellationToken), run.Report.Warn, run.Surroundings.Time);
                 var all = await opened.SnapshotsAsync(cancellationToken);
                 var matched = false;
-                foreach (var snapshot in filter.Choose(run, all, run.Get(snapshots)))
+                foreach (var snapshot in await filter.ChooseAsync(run, all, run.Get(snapshots), cancellationToken))
                 {
                     var first = true;
                     await foreach (var found in browser.FindAsync(snapshot, run.Get(patterns), run.Get(ignoreCase), cancellationToken))

@@ -25,11 +25,20 @@ internal static class LsCommand
                 await using var opened = await access.OpenAsync(run, cancellationToken);
                 var browser = new SnapshotBrowser(
                     await opened.ReadableAsync(cancellationToken), run.Report.Warn, run.Surroundings.Time);
-                var nodes = browser.ListAsync(SnapshotChoice.Parse(run.Get(name)), filter.Read(run), run.Get(directory), run.Get(recursive), image, cancellationToken);
+                var which = await filter.ReadAsync(run, [run.Get(name)], cancellationToken);
+                var nodes = browser.ListAsync(SnapshotChoice.Parse(run.Get(name)), which, run.Get(directory), run.Get(recursive), image, cancellationToken);
+                var isIncomplete = false;
                 await foreach (var found in nodes)
                 {
+                    isIncomplete |= found.Node.IsUnreadable;
                     if (found.Node.IsUnreadable) run.Report.Warn(ImageNodes.LeftOut(found.Path, found.Node));
                     else NodeText.Show(run, found, run.Get(details));
+                }
+
+                if (isIncomplete)
+                {
+                    throw new HoldfastException(ErrorKind.Conflict, "snapshot.listing-incomplete",
+                        "The listing lacks what could not be read.", "The warnings name it.");
                 }
             });
     }

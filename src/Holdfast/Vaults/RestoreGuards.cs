@@ -20,6 +20,31 @@ internal sealed class RestoreGuards
 
     public OverwriteOption Overwrite { get; } = new();
 
+    public Option<bool> OwnershipByName { get; } =
+        new("--ownership-by-name") { Description = "Find owners, groups and the accounts in ACLs by name." };
+
+    public Option<bool> NumericOwners { get; } =
+        new("--numeric-owners") { Description = "Keep the numbers of owners, even if they are other accounts here." };
+
+    public Option<bool> ReplaceSource { get; } =
+        new("--replace-source")
+        {
+            Description = "Keep the links and settings of a PostgreSQL that is restored at another path.",
+        };
+
+    /// <summary>Returns whether owners go by name; null if neither option is given.</summary>
+    public bool? ReadOwnership(Invocation run) =>
+        (run.Get(OwnershipByName), run.Get(NumericOwners)) switch
+        {
+            (false, false) => null,
+            (true, true) => throw new UsageException(
+                "option-conflict",
+                $"{OwnershipByName.Name} cannot be combined with {NumericOwners.Name}.",
+                "Remove one of them."
+            ),
+            var (byName, _) => byName,
+        };
+
     /// <summary>Warns, and asks, before <c>--delete</c> with a snapshot that cannot tell what was skipped.</summary>
     public void ConfirmDelete(Invocation run, Snapshot snapshot, bool dryRun)
     {

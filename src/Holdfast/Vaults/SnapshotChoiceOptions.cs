@@ -36,6 +36,16 @@ internal sealed class SnapshotChoiceOptions
         Trash = trash,
     };
 
+    /// <summary>What was asked for, with what this node's cluster knows of <c>latest</c>.</summary>
+    public Task<SnapshotFilter> ReadAsync(
+        Invocation run, IEnumerable<string> names, CancellationToken cancellationToken, bool trash = false) =>
+        WithClusterAsync(run, Read(run, trash), names.Any(name => SnapshotChoice.Parse(name).IsLatest), cancellationToken);
+
+    public static Task<SnapshotFilter> WithClusterAsync(
+        Invocation run, SnapshotFilter filter, bool isNeeded, CancellationToken cancellationToken) =>
+        filter.WithClusterAsync(
+            isNeeded && RegisteredVaults.HasAgent(run) ? run.Socket : null, run.Surroundings.Time, cancellationToken);
+
     /// <summary>The argument of commands that take several.</summary>
     public static Argument<string[]> Several() => new("SNAPSHOT") { Description = "A snapshot ID or ID prefix, or latest.", Arity = ArgumentArity.ZeroOrMore };
 
@@ -43,5 +53,7 @@ internal sealed class SnapshotChoiceOptions
     public static Argument<string> One(string name = "SNAPSHOT") => new(name) { Description = "A snapshot ID or ID prefix, or latest. Append :DIR to select one directory, as in latest:/srv/shop." };
 
     /// <summary>The snapshots that are named, or without names those that the options choose.</summary>
-    public IReadOnlyList<Snapshot> Choose(Invocation run, IReadOnlyList<Snapshot> all, string[] names, bool trash = false) => SnapshotSelection.Choose(all, names, Read(run, trash));
+    public async Task<IReadOnlyList<Snapshot>> ChooseAsync(
+        Invocation run, IReadOnlyList<Snapshot> all, string[] names, CancellationToken cancellationToken, bool trash = false) =>
+        SnapshotSelection.Choose(all, names, await ReadAsync(run, names, cancellationToken, trash), run.Report.Warn);
 }

@@ -13,7 +13,9 @@ internal static class SnapshotDifferences
         await using var opened = await access.OpenAsync(run, cancellationToken);
         var browser = new SnapshotBrowser(await opened.LockedAsync(cancellationToken), run.Report.Warn, run.Surroundings.Time);
         var counts = new Dictionary<DifferenceKind, int>();
-        await foreach (var difference in browser.CompareAsync(first, second, metadata, cancellationToken))
+        var filter = await SnapshotChoiceOptions.WithClusterAsync(
+            run, SnapshotSelection.Any(run.Surroundings.Time), isNeeded: true, cancellationToken);
+        await foreach (var difference in browser.CompareAsync(first, second, metadata, filter, cancellationToken))
         {
             counts[difference.Kind] = counts.GetValueOrDefault(difference.Kind) + 1;
             if (run.Json) run.Report.JsonLine(difference.ToLine(), BrowsingJson.Default.DifferenceLine);

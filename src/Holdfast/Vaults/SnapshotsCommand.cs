@@ -22,7 +22,7 @@ internal static class SnapshotsCommand
             {
                 await using var vault = await access.OpenAsync(run, cancellationToken);
                 var all = await LockedVault.SnapshotsAsync(run, vault.Repository, cancellationToken);
-                var chosen = choice.Choose(run, all, run.Get(names), run.Get(trash));
+                var chosen = await choice.ChooseAsync(run, all, run.Get(names), cancellationToken, run.Get(trash));
                 var by = run.Get(groupBy);
                 // The newest of each group are meant by restic too when no groups are shown.
                 var groups = (by is null ? SnapshotGrouping.Default : SnapshotGrouping.Parse(by)).Group(chosen)

@@ -16,7 +16,7 @@ internal static class StatsCommand
             {
                 await using var opened = await access.OpenAsync(run, cancellationToken);
                 var vault = await opened.LockedAsync(cancellationToken);
-                var statistics = await VaultStatistics.CountAsync(vault, filter.Choose(run, await LockedVault.SnapshotsAsync(run, vault, cancellationToken), run.Get(names)), cancellationToken);
+                var statistics = await VaultStatistics.CountAsync(vault, await filter.ChooseAsync(run, await LockedVault.SnapshotsAsync(run, vault, cancellationToken), run.Get(names), cancellationToken), cancellationToken);
                 run.Report.Result(statistics, BrowsingJson.Default.VaultStatistics, counted =>
                 {
                     run.Report.Line($"snapshots:     {counted.Snapshots}");

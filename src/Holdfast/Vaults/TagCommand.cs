@@ -29,9 +29,10 @@ internal static class TagCommand
                 await using var held = run.IsDryRun ? null
                     : await VaultLock.ExcludeBrieflyAsync(vault.Repository, run.Surroundings.Time, cancellationToken);
                 var all = await LockedVault.SnapshotsAsync(run, vault.Repository, cancellationToken);
+                var chosen = await choice.ChooseAsync(run, all, run.Get(names), cancellationToken);
                 if (run.IsDryRun)
                 {
-                    var effects = from before in choice.Choose(run, all, run.Get(names))
+                    var effects = from before in chosen
                                   let after = change.Apply(before)
                                   where after is not null
                                   select $"Would change the tags of {before.ShortId} from [{string.Join(',', before.Tags)}] to [{string.Join(',', after.Tags)}].";
@@ -39,7 +40,7 @@ internal static class TagCommand
                     return;
                 }
 
-                var done = await SnapshotChanges.TagAsync(vault.Repository, choice.Choose(run, all, run.Get(names)), change, cancellationToken);
+                var done = await SnapshotChanges.TagAsync(vault.Repository, chosen, change, cancellationToken);
                 run.Report.Result(done, KeepingJson.Default.SnapshotChangeArray, changes =>
                 {
                     foreach (var (_, before, after) in changes) run.Report.Info($"{before[..8]} is now {after![..8]}.");

@@ -29,20 +29,17 @@ internal static class TreeRestoreCommand
         var noSparse = new Option<bool>("--no-sparse") { Description = "Write zeros instead of creating sparse files." };
         var sparse = new Option<bool>("--sparse") { Description = "Create sparse files. This is the default." };
         var dryRun = new Option<bool>("--dry-run", "-n") { Description = "Show what would be done without writing anything." };
-        var byName = new Option<bool>("--ownership-by-name")
-        {
-            Description = "Find owners, groups and the accounts in ACLs by name. The default keeps their numbers.",
-        };
         var guards = new RestoreGuards();
         var instant = new InstantRestoreOptions();
         var role = new RoleOptions();
-        return filter.AddTo(access.AddTo(role.AddTo(instant.AddTo(inside.AddTo(new Verb("restore", "Restore files or an image from a snapshot; for lost nodes, see 'recover'. Existing files are compared, and only differences are written.",
+        return filter.AddTo(access.AddTo(role.AddTo(instant.AddTo(inside.AddTo(new Verb("restore", "Restore files or an image from a snapshot; for lost nodes, see 'recover'. Existing files are compared, and replaced if they differ.",
             "holdfast restore --vault /srv/vault --password-file /etc/vault.password --target /tmp/restored latest",
             "holdfast restore --vault /srv/vault --target /srv/shop --include '*.sql' 1a2b3c4d:/srv/shop",
             "holdfast restore --vault /srv/vault --target /srv/shop --instant latest:/srv/shop",
             "holdfast restore --vault /srv/vault --target /dev/vg/shop --path /srv/machines/shop.img latest")
             { snapshot, target, excludes, excludesIgnoringCase, includes, includesIgnoringCase, verify, delete, sparse,
-                noSparse, byName, dryRun, guards.Overwrite, guards.NoOverwrite, guards.Yes })))))
+                noSparse, guards.OwnershipByName, guards.NumericOwners, guards.ReplaceSource,
+                dryRun, guards.Overwrite, guards.NoOverwrite, guards.Yes })))))
             .Destructive()
             .Does(async (run, cancellationToken) =>
             {
@@ -54,7 +51,7 @@ internal static class TreeRestoreCommand
                     if (run.Has(one) && run.Has(opposite)) throw new UsageException("option-conflict", $"{one.Name} cannot be combined with {opposite.Name}.", "Remove one of them.");
                 }
 
-                var insideImage = inside.Read(run);
+                var (insideImage, byName) = (inside.Read(run), guards.ReadOwnership(run));
                 if (role.IsSet(run))
                 {
                     var keys = await RestoreKeys.CreateAsync(run, access, instant, run.Get(target), cancellationToken);
@@ -72,19 +69,22 @@ internal static class TreeRestoreCommand
                 await using var opened = await access.OpenAsync(run, cancellationToken);
                 var vault = await opened.ReadableAsync(cancellationToken);
                 var display = new RunDisplay(run);
-                var restore = await SnapshotRestore.FindAsync(vault, SnapshotChoice.Parse(run.Get(snapshot)), filter.Read(run), display, run.Surroundings.Time, cancellationToken);
-                run.Report.Detail(run.Report.Name($"Restoring snapshot {restore.Snapshot.ShortId} of {string.Join(' ', restore.Snapshot.Paths)} to {run.Get(target)}."));
                 Action<RestoreAction> list = display.Item;
-                var outcome = await restore.RunAsync(new()
+                var options = new SnapshotRestoreOptions
                 {
                     Target = run.Get(target), Verify = run.Get(verify), NoSparse = run.Get(noSparse), Inside = insideImage,
                     Excludes = run.Get(excludes), ExcludesIgnoringCase = run.Get(excludesIgnoringCase), Includes = run.Get(includes), IncludesIgnoringCase = run.Get(includesIgnoringCase),
-                    ConfirmOverwrite = (inPlace, findConflict) => guards.ConfirmOverwriteAsync(run, inPlace, findConflict),
-                    ConfirmDelete = run.Get(delete) ? () => guards.ConfirmDelete(run, restore.Snapshot, run.Get(dryRun)) : null,
-                    Overwrite = OverwriteOption.Parse(run.Get(guards.Overwrite)), OwnershipByName = run.Get(byName),
+                    ConfirmOverwrite = (_, inPlace, findConflict) => guards.ConfirmOverwriteAsync(run, inPlace, findConflict),
+                    ConfirmDelete = run.Get(delete) ? found => guards.ConfirmDelete(run, found, run.Get(dryRun)) : null,
+                    Overwrite = OverwriteOption.Parse(run.Get(guards.Overwrite)), OwnershipByName = byName,
+                    ReplacesSource = run.Get(guards.ReplaceSource),
                     DryRun = run.Get(dryRun) ? list : null, OnAction = run.Report.Verbosity > 1 ? list : null,
-                }, cancellationToken);
-                return Conclude(run, outcome);
+                };
+                var (choice, time) = (SnapshotChoice.Parse(run.Get(snapshot)), run.Surroundings.Time);
+                var which = await SnapshotChoiceOptions.WithClusterAsync(run, filter.Read(run), isNeeded: true, cancellationToken);
+                var restore = await SnapshotRestore.FindAsync(vault, choice, which, options, display, time, cancellationToken);
+                run.Report.Detail(run.Report.Name($"Restoring snapshot {restore.Snapshot.ShortId} of {string.Join(' ', restore.Snapshot.Paths)} to {run.Get(target)}."));
+                return Conclude(run, await restore.RunAsync(cancellationToken));
             });
     }
 
@@ -93,7 +93,7 @@ internal static class TreeRestoreCommand
     {
         if (outcome.Image is { } image) run.Report.Result(image, RunLinesJson.Default.ImageRestoreSummaryLine, _ => Print());
         else run.Report.Result(outcome.Files!, RunLinesJson.Default.RestoreSummaryLine, _ => Print());
-        return outcome.Failure is { } failure ? throw failure : (int)ExitCode.Ok;
+        return (outcome.Failure ?? outcome.Lack) is { } failure ? throw failure : (int)ExitCode.Ok;
 
         void Print()
         {

@@ -95,6 +95,7 @@ internal sealed class VmVerifyCommand
         {
             SnapshotNames = names,
             Filter = _choice.Read(run),
+            Use = new() { IsInspection = true },
         };
         var snapshots = await RecoverySnapshots.ChooseAsync(run.ForRecovery(), vault, choice, cancellationToken);
         var result = await new BootVerifier(vault, run.Surroundings.Time).RunAsync(

@@ -7,6 +7,7 @@ using Holdfast.Contracts.Nodes;
 using Holdfast.DisasterRecovery;
 using Holdfast.DisasterRecovery.Manifests;
 using Holdfast.DisasterRecovery.Tests;
+using Holdfast.Model.Points;
 using Holdfast.Protection.Backups;
 using Holdfast.Protection.Databases;
 using Holdfast.Store.Registry;
@@ -187,24 +188,38 @@ public sealed class RecoverySelectionTests : IAsyncLifetime
 
         IReadOnlyList<DatabaseSnapshot> Filter(DatabaseSnapshot[] all, DatabaseWanted wanted) =>
             DatabaseBaseFilter.Apply(all, wanted, new(Monday), warnings.Add);
-
-        static DatabaseSnapshot Base(string id, DateTimeOffset time) =>
-            new(
-                new()
-                {
-                    Id = id,
-                    Time = time,
-                    Tree = default,
-                },
-                new()
-                {
-                    Engine = "mariadb",
-                    Id = "1",
-                    Name = "db",
-                    Type = DatabaseBackupType.Full,
-                }
-            );
     }
+
+    [Fact]
+    public void The_latest_state_of_a_rewound_MariaDB_is_refused_until_its_next_base_backup()
+    {
+        var fork = new Fork(ForkHistory.KeyOfHost("db"), Monday.AddHours(1), Monday.AddHours(3));
+        var cluster = new LocalCluster(new(Future) { Forks = new([fork]) }, "", [""], []);
+        DatabaseSnapshot[] chain = [Base("aa", Monday), Base("bb", Monday.AddHours(2))];
+
+        var refusal = Assert.Throws<HoldfastException>(() => DatabaseBaseFilter.RequireCurrent(chain, cluster));
+
+        Assert.Equal("restore.latest-abandoned", refusal.Code);
+        DatabaseBaseFilter.RequireCurrent([chain[0]], cluster);
+        DatabaseBaseFilter.RequireCurrent([.. chain, Base("cc", Monday.AddHours(4))], cluster);
+    }
+
+    private static DatabaseSnapshot Base(string id, DateTimeOffset time) =>
+        new(
+            new()
+            {
+                Id = id,
+                Time = time,
+                Tree = default,
+            },
+            new()
+            {
+                Engine = "mariadb",
+                Id = "1",
+                Name = "db",
+                Type = DatabaseBackupType.Full,
+            }
+        );
 
     private static ClusterLayout Layout(string id, string role) =>
         new("office", id, [], [new(role, "disk", "/dev/sdb", "/srv/db")]);

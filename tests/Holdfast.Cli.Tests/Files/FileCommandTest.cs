@@ -1,3 +1,8 @@
+using Holdfast.Vault.Backends;
+using Holdfast.Vault.Crypto;
+using Holdfast.Vault.Repository;
+using Holdfast.Vault.Snapshots;
+
 namespace Holdfast.Cli.Tests.Files;
 
 /// <summary>A vault, and a directory <c>data</c> that holds the file <c>a</c>.</summary>
@@ -32,6 +37,17 @@ public abstract class FileCommandTest : IAsyncLifetime
     /// <summary>Runs real processes, for what depends on the working directory or on raw arguments.</summary>
     protected Task<string> ShellAsync(string script) =>
         ProductShell.RunAsync($"export HOLDFAST_VAULT=$PWD/vault HOLDFAST_PASSWORD=secret\n{script}", Scratch.Folder);
+
+    /// <summary>Backs up, and rewrites the snapshot as another machine or job would have saved it.</summary>
+    /// <returns>Its short ID.</returns>
+    protected async Task<string> BackUpAsync(string path, Func<Snapshot, Snapshot>? change = null)
+    {
+        await SucceedsAsync("backup", path);
+        using var password = new VaultPassword("secret");
+        await using var vault = await VaultRepository.OpenAsync(new DirectoryBackend(Scratch.Vault), password, default);
+        var saved = (await SnapshotFiles.ListAsync(vault, null, default))[^1];
+        return (await SnapshotFiles.ReplaceAsync(vault, saved, change?.Invoke(saved) ?? saved, default)).ShortId;
+    }
 
     private protected async Task<Ran> SucceedsAsync(params string[] arguments)
     {

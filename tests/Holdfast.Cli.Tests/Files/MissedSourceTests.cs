@@ -24,8 +24,8 @@ public sealed class MissedSourceTests : FileCommandTest
 
         Assert.Contains($"{Data}/a", (await SucceedsAsync("find", "a")).Lines);
         Assert.Contains("(incomplete)", (await SucceedsAsync("snapshots")).Out, StringComparison.Ordinal);
-        var restore = await SucceedsAsync("restore", "latest", "--target", Scratch["out"]);
-        Assert.Contains($"no data from {Data}", restore.Error, StringComparison.Ordinal);
+        var restore = await FailsAsync("restore.latest-empty", "restore", "latest", "--target", Scratch["out"]);
+        Assert.Contains($"no usable data from {Data}", restore.Error, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -289,7 +289,7 @@ public sealed class RestoreSafetyTests : FileCommandTest
         await FailsAsync("restore.no-match", [.. ToOut, "--include", "/typo"]);
         await FailsAsync("restore.no-match", [.. ToOut, "--exclude", "*"]);
         await FailsAsync("usage.invalid", [.. ToOut, "--include", ""]);
-        var partly = await SucceedsAsync([.. ToOut, "--include", "/typo", "--iinclude", "A"]);
+        var partly = await FailsAsync("restore.partial-match", [.. ToOut, "--include", "/typo", "--iinclude", "A"]);
 
         Assert.Contains("matches '/typo'.", partly.Error, StringComparison.Ordinal);
         Assert.Contains("No files match", (await SucceedsAsync("find", "typo")).Error, StringComparison.Ordinal);

@@ -14,7 +14,7 @@ public sealed class InterruptedRestoreTests(ResticVault vault)
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task The_partly_written_file_is_named_and_the_others_are_untouched(bool overwrites)
+    public async Task A_partly_written_new_file_is_named_and_existing_files_are_untouched(bool overwrites)
     {
         var (source, target) = (vault.NewFolder("source"), vault.NewFolder("target"));
         var random = new Random(1);
@@ -43,11 +43,12 @@ public sealed class InterruptedRestoreTests(ResticVault vault)
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => stopping.RunAsync(request, default));
 
-        var issue = Assert.Single(issues);
-        Assert.Contains("incomplete", issue.Message, StringComparison.Ordinal);
-        Assert.All(Names.Select(name => $"/tree/{name}").Except([issue.Path]), path =>
+        Assert.Equal(overwrites ? 0 : 1, issues.Count);
+        Assert.All(issues, issue => Assert.Contains("incomplete", issue.Message, StringComparison.Ordinal));
+        Assert.All(Names.Select(name => $"/tree/{name}").Except(issues.Select(issue => issue.Path)), path =>
             Assert.Equal(overwrites ? 100 : null, LengthOf(target + path))
         );
+        Assert.Equal(overwrites ? Names.Length : 1, Directory.GetFiles($"{target}/tree").Length);
 
         Assert.Equal(0, (await new TreeRestore(vault.Vault, TimeProvider.System).RunAsync(request, default)).Failures);
         Assert.All(Names, name =>

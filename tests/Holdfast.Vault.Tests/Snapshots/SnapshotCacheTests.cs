@@ -85,8 +85,8 @@ public sealed class SnapshotCacheTests : IAsyncLifetime, IDisposable
         SnapshotFilter[] filters =
         [
             new(),
-            new() { Hosts = ["host-1"], LatestUntil = limit },
-            new() { LatestUntil = Start.AddDays(-1) },
+            new() { Hosts = ["host-1"], Now = limit },
+            new() { Now = Start.AddDays(-1) },
             new() { Paths = ["/none"] },
         ];
         var id = plain[7].Id;
@@ -124,7 +124,7 @@ public sealed class SnapshotCacheTests : IAsyncLifetime, IDisposable
         Assert.Equal(Expected.OfHost("host-1").Select(one => one.Id), own.Select(one => one.Id));
 
         Task<Snapshot> FindAsync(string name) =>
-            SnapshotFiles.FindAsync(vault, new(name, ""), new(), (_, _) => { }, default);
+            SnapshotFiles.FindByIdAsync(vault, new(name, ""), (_, _) => { }, default);
     }
 
     [Fact]

@@ -31,8 +31,8 @@ public class SnapshotChoiceTests
     {
         var wrong = New with { Time = Some.Noon.AddYears(3) };
 
-        Assert.Equal(Old, SnapshotChoice.Parse("latest").Find([wrong, Old], new() { LatestUntil = Some.Noon }));
-        Assert.Equal(wrong, SnapshotChoice.Parse("latest").Find([wrong], new() { LatestUntil = Some.Noon }));
+        Assert.Equal(Old, SnapshotChoice.Parse("latest").Find([wrong, Old], new() { Now = Some.Noon }));
+        Assert.Equal(wrong, SnapshotChoice.Parse("latest").Find([wrong], new() { Now = Some.Noon }));
     }
 
     [Fact]

@@ -27,6 +27,9 @@ public sealed record WorkerAssignment
     /// <summary>Gets the node.</summary>
     public required string Node { get; init; }
 
+    /// <summary>Gets the names of the cluster's nodes.</summary>
+    public IReadOnlyList<string>? Nodes { get; init; }
+
     /// <summary>Gets the cluster's ID, which its snapshots record.</summary>
     public string? Cluster { get; init; }
 

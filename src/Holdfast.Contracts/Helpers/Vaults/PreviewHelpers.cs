@@ -36,7 +36,9 @@ public sealed record RestorePreviewRequest(
     string Target,
     IReadOnlyList<string> Includes,
     bool Inside,
-    InsideOptions? InsideOptions = null
+    InsideOptions? InsideOptions = null,
+    bool? OwnershipByName = null,
+    bool ReplaceSource = false
 );
 
 public sealed record RestorePreview(

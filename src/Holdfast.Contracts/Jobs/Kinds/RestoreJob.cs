@@ -30,6 +30,9 @@ public sealed record RestoreJob(
 
     public const string FinalPathKey = "final-path";
 
+    /// <summary>The record format from which a restore of files takes <see cref="ReplaceSource"/>.</summary>
+    public const int ReplaceSourceFormat = 6;
+
     /// <summary>Gets the keys that change the replay of a binary log.</summary>
     public static IReadOnlyList<string> ReplayKeys { get; } = ["skip-gtids", "skip-tables", "server-options"];
 
@@ -49,7 +52,11 @@ public sealed record RestoreJob(
                 ),
                 SharedKeys.Overwrite,
                 Text("delete", "Delete files that the snapshot lacks: on or off (the default). It needs overwrite."),
-                Text("ownership-by-name", "Find owners and the accounts in ACLs by name: on or off (the default)."),
+                Text(
+                    "ownership-by-name",
+                    "on finds owners and the accounts in ACLs by name, and off keeps their numbers. "
+                        + "By default, the restore stops if a number belongs to another account here."
+                ),
                 Text(
                     "inside",
                     "Restore files from inside a volume image: on or off (the default). Paths are as the guest sees them, or begin with a volume such as /p1."
@@ -76,7 +83,8 @@ public sealed record RestoreJob(
                 Text("until-snapshot", "Ignore the database's backups after this one."),
                 Text(
                     "replace-source",
-                    "The restored server replaces the source and continues its backups: on or off (the default, an isolated copy)."
+                    "The restored server replaces the source and continues its backups: on or off (the default, an isolated copy). "
+                        + "It also applies to a PostgreSQL among restored files."
                 ),
                 Text(FinalPathKey, "With replace-source: the data directory whose place the target will take."),
                 Text("dump", "Write this database of the server as SQL, instead of restoring a data directory."),
@@ -98,7 +106,11 @@ public sealed record RestoreJob(
     /// <summary>Gets whether selected files that are not in the snapshot are deleted.</summary>
     public bool Delete { get; init; }
 
-    public bool OwnershipByName { get; init; }
+    /// <summary>Gets whether owners go by name or by number. Null keeps numbers that are no other account here.</summary>
+    public bool? OwnershipByName { get; init; }
+
+    /// <summary>Gets whether a PostgreSQL among the files keeps its links and settings at another path.</summary>
+    public bool ReplaceSource { get; init; }
 
     /// <summary>Gets whether to restore the files inside an image, instead of the image.</summary>
     public bool Inside { get; init; }
@@ -118,7 +130,8 @@ public sealed record RestoreJob(
                 .Add("include", Include)
                 .Add("overwrite", Overwrite)
                 .Add("delete", Delete)
-                .Add("ownership-by-name", OwnershipByName)
+                .Add("ownership-by-name", OwnershipByName is { } byName ? (byName ? "on" : "off") : null)
+                .Add("replace-source", ReplaceSource)
                 .Add("inside", Inside)
                 .Add(ImageKeys.With.Name, InsideOptions?.With)
                 .Add(ImageKeys.LuksKeyFiles.Name, InsideOptions?.LuksKeyFiles)
@@ -177,7 +190,7 @@ public sealed record RestoreJob(
                 "timeline",
                 "base",
                 "until-snapshot",
-                "replace-source",
+                FinalPathKey,
                 "dump",
                 "tables",
                 "programs",
@@ -192,7 +205,8 @@ public sealed record RestoreJob(
         )
         {
             Delete = reader.Switch("delete"),
-            OwnershipByName = reader.Switch("ownership-by-name"),
+            OwnershipByName = reader.Has("ownership-by-name") ? reader.Switch("ownership-by-name") : null,
+            ReplaceSource = reader.Switch("replace-source"),
             Inside = reader.Switch("inside"),
             InsideOptions = new InsideOptions(
                 reader.List(ImageKeys.With.Name),

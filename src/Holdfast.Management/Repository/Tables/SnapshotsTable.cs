@@ -164,6 +164,7 @@ public sealed partial class SnapshotsTable
         private SnapshotRow Show(CatalogFacts? facts) => new()
         {
             Consistency = facts?.Consistency ?? SnapshotRow.UnknownConsistency, SafetyCopy = facts?.SafetyCopy == true,
+            Suspect = facts?.Suspicion is not null,
             LacksData = Status == "partial" || facts is { Incomplete: true } or { Repaired: true }, Machine = facts?.Machine == true, DatabaseBackup = facts?.DatabaseBackup, Volumes = facts?.Volumes,
             Id = Id, Vault = Vault, Status = Status, Name = Name, Type = Type, DeltaBytes = DeltaBytes, UsedBytes = UsedBytes, SharedVolumes = Read(SharedVolumes),
             Proof = ProofState is { } state && ProofAt is { } at ? new SnapshotProof(state, Stamp.From(at), BootRun) : null, Taken = Stamp.From(Taken), Host = Host, Node = Node, Paths = Read(Paths), Tags = Read(Tags), Operation = Operation, Thing = Thing,

@@ -1,4 +1,5 @@
 using Holdfast.Linux.Databases;
+using Holdfast.Protection.Restores;
 using Holdfast.Vault.Trees;
 
 namespace Holdfast.Protection.Databases.Binlogs;
@@ -66,7 +67,7 @@ internal sealed class BinlogRestore(BinlogEngine engine, DatabaseRestoreRequest 
         foreach (var path in Directory.GetFileSystemEntries(Path.Combine(work, "data")))
             Directory.Move(path, Path.Combine(target, Path.GetFileName(path)));
         Directory.Delete(work, recursive: true);
-        await DatabaseProgram.RunAsync(FileOwner.Self, "sync", ["-f", target], "database.write-failed", token);
+        DurableTree.Sync(target);
         _warnings.AddRange(selection.DescribeOmissions());
         string[] unlogged =
             selection.Runs.Count == 0

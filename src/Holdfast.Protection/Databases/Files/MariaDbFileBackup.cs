@@ -27,7 +27,7 @@ internal sealed class MariaDbFileBackup(
             return await ReadAsync(DatabaseMethod.VolumeSnapshot, cancellationToken);
 
         var before = FileFingerprint.Of([data.ResolvedPath]);
-        if (IsRunning())
+        if (IsRunning(data.ResolvedPath))
             return Refuse("its server is running, and a copy of its live files would be corrupt");
         await before.SettleAsync(guard.Options.Time, cancellationToken);
         var outcome = await ReadAsync(DatabaseMethod.Stopped, cancellationToken);
@@ -75,12 +75,12 @@ internal sealed class MariaDbFileBackup(
         };
     }
 
-    private bool IsRunning() =>
+    public static bool IsRunning(string directory) =>
         DataDirectories.LockedFiles.Any(name =>
         {
             try
             {
-                using var file = Descriptor.OpenToRead(LinuxPath.Of($"{data.ResolvedPath}/{name}"), directory: false);
+                using var file = Descriptor.OpenToRead(LinuxPath.Of($"{directory}/{name}"), directory: false);
                 return RecordLock.IsHeld(file.Number);
             }
             catch (LinuxError)

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using Holdfast.Protection.Native;
+using Holdfast.Protection.Restores;
 using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Trees;
 
@@ -115,7 +116,8 @@ internal sealed class RestoreLayout(
     /// <summary>Writes the control file last, so that no server starts on an interrupted restore.</summary>
     public async Task CommitAsync(CancellationToken cancellationToken)
     {
-        await Tool.RunAsync("sync", ["-f", .. Targets], cancellationToken);
+        foreach (var target in Targets)
+            DurableTree.Sync(target);
         await WriteControlFileAsync(folder, cancellationToken);
         await Tool.RunAsync("sync", [$"{folder}/{ControlFile}", $"{folder}/global"], cancellationToken);
     }

@@ -25,7 +25,7 @@ internal sealed class CopyWorker(TimeProvider time) : Worker<CopyJob>(CopyJob.Ki
         await using var source = await WorkerVault.OpenAsync(job.Source, assignment, VaultUse.Read, talk, time, stop);
         return await source.WhileLockedAsync(async () =>
         {
-            var (snapshots, failure) = await ChooseAsync(job, source, report);
+            var (snapshots, failure) = await ChooseAsync(job, assignment, source, report);
             await using var target = await WorkerVault.OpenAsync(
                 job.Vault,
                 assignment,
@@ -58,6 +58,7 @@ internal sealed class CopyWorker(TimeProvider time) : Worker<CopyJob>(CopyJob.Ki
 
     private async Task<(IReadOnlyList<Snapshot>, HoldfastException? Failure)> ChooseAsync(
         CopyJob job,
+        WorkerAssignment assignment,
         WorkerVault source,
         WorkerReport report
     )
@@ -70,7 +71,12 @@ internal sealed class CopyWorker(TimeProvider time) : Worker<CopyJob>(CopyJob.Ki
         }
 
         var (all, incomplete) = await SnapshotCopy.ListAsync(source.Repository, report.Warn, source.Working);
-        var chosen = SnapshotSelection.Choose(all, job.Snapshots, SnapshotSelection.Any(time));
+        var chosen = SnapshotSelection.Choose(
+            all,
+            job.Snapshots,
+            SnapshotSelection.ForJob(assignment, time),
+            report.Warn
+        );
         if (chosen.Count == 0 && incomplete is null)
             throw new HoldfastException(
                 ErrorKind.NotFound,

@@ -2,6 +2,7 @@ using System.Text.Json;
 using Holdfast.Blocks.Exports;
 using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Jobs;
+using Holdfast.Protection.Restores;
 using Holdfast.Vault.Snapshots;
 using Holdfast.Workers.Vaults;
 
@@ -33,7 +34,7 @@ internal sealed class ExportWorker(TimeProvider time) : Worker<ExportJob>(Export
         };
         var (summary, snapshot) = await new SnapshotExport(vault.Repository, report, time).RunAsync(
             SnapshotChoice.Parse(job.Snapshot),
-            SnapshotSelection.Any(time),
+            SnapshotSelection.ForJob(assignment, time),
             request,
             stop
         );
@@ -42,7 +43,7 @@ internal sealed class ExportWorker(TimeProvider time) : Worker<ExportJob>(Export
             ("bytes", summary.ImageBytes),
             ("writtenBytes", summary.AllocatedBytes)
         );
-        var failure = RestoreWorker.RepairFailure(snapshot, request.Target);
+        var failure = SnapshotDefects.RepairFailure(snapshot, request.Target);
         return failure is not null ? ResultOf(failure) with { Figures = result.Figures } : result;
     }
 }

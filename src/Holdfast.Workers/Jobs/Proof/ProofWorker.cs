@@ -11,6 +11,7 @@ using Holdfast.Protection.Proofs;
 using Holdfast.Protection.Volumes;
 using Holdfast.Vault.Snapshots;
 using Holdfast.Workers.Databases;
+using Holdfast.Workers.Vaults;
 
 namespace Holdfast.Workers.Jobs;
 
@@ -59,7 +60,7 @@ internal sealed class ProofWorker(TimeProvider time) : Worker<ProofJob>(ProofJob
                 opened.Working
             );
             await opened.Repository.LoadIndexAsync(opened.Working); // After the list, so that it covers a backup that has just finished.
-            var filter = new SnapshotFilter
+            var filter = SnapshotSelection.ForJob(assignment, time) with
             {
                 Owner = ClusterSelection.ForReading(assignment, all),
                 Hosts = job.Host is { } host ? [host] : [],

@@ -4,7 +4,9 @@ using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Protection.Databases;
+using Holdfast.Protection.Restores;
 using Holdfast.Vault.Repository;
+using Holdfast.Vault.Snapshots;
 using Holdfast.Workers.Databases;
 
 namespace Holdfast.Workers.Jobs;
@@ -21,12 +23,14 @@ internal sealed class DatabaseRestoreRun(
 {
     private readonly DatabaseRestoreMeter _meter = new(time);
 
+    public LocalCluster? Cluster { get; init; }
+
     public async Task<WorkerMessage.Result> RunAsync(CancellationToken stop)
     {
         if (job.FinalPath is { } final)
             DataDirectorySwap.RequireMovable(final);
         var target = DatabaseRestorePoint.TargetOf(database);
-        var (chain, _) = await DatabaseRestorePoint.ChainAsync(vault, database, report.Warn, stop);
+        var (chain, _) = await DatabaseRestorePoint.ChainAsync(vault, database, report.Warn, stop, Cluster);
         var engine = DatabaseEngines.Of(chain[0].Facts, job.Programs, time);
         var restored = await report.WhileAsync(
             () =>
@@ -58,7 +62,9 @@ internal sealed class DatabaseRestoreRun(
         foreach (var warning in restored.Warnings)
             report.Warn(warning);
         var result = database.Only is null ? Restored(restored) : Dumped(restored);
-        return RestoreWorker.RepairFailure(restored.Base.Snapshot, job.Target) is { } failure ? throw failure : result;
+        return SnapshotDefects.RepairFailure(restored.Base.Snapshot, job.Target) is { } failure
+            ? throw failure
+            : result;
     }
 
     private WorkerMessage.Result Restored(RestoredDatabase restored)

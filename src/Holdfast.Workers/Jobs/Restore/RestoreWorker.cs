@@ -31,7 +31,10 @@ internal sealed class RestoreWorker(TimeProvider time) : Worker<RestoreJob>(Rest
         // As in the CLI, a lost lock does not stop a restore. At worst, a prune makes it fail later.
         await OpenedVault.LoadIndexAsync(vault.Repository, report.Warn, stop);
         return job.Database is { } database
-            ? await new DatabaseRestoreRun(job, database, vault.Repository, report, talk, time).RunAsync(stop)
+            ? await new DatabaseRestoreRun(job, database, vault.Repository, report, talk, time)
+            {
+                Cluster = SnapshotSelection.ForJob(assignment, time).Cluster,
+            }.RunAsync(stop)
             : await RestoreSnapshotAsync(job, assignment, vault, report, talk, stop);
     }
 
@@ -48,29 +51,22 @@ internal sealed class RestoreWorker(TimeProvider time) : Worker<RestoreJob>(Rest
         var choice = SnapshotChoice.Parse(job.Snapshot!);
         if (earlier?.Request == request)
             choice = choice with { Name = earlier.Snapshot };
-        var restore = await SnapshotRestore.FindAsync(
-            vault.Repository,
-            choice,
-            SnapshotSelection.Any(time),
-            report,
-            time,
-            stop
-        );
-        var outcome = await restore.RunAsync(
-            new()
-            {
-                Target = job.Target,
-                Includes = job.Include,
-                // The leash ends all processes of a job with it, so no other command may depend on its helper.
-                Inside = job.Inside ? new(job.InsideOptions ?? new()) { SharesHelper = false } : null,
-                Verify = true,
-                OwnershipByName = job.OwnershipByName,
-                // After an interruption, an application may have created the extra files.
-                ConfirmDelete = job.Delete ? RequireFirstAttempt : null,
-                ConfirmOverwrite = ConfirmAsync,
-            },
-            stop
-        );
+        var options = new SnapshotRestoreOptions
+        {
+            Target = job.Target,
+            Includes = job.Include,
+            // The leash ends all processes of a job with it, so no other command may depend on its helper.
+            Inside = job.Inside ? new(job.InsideOptions ?? new()) { SharesHelper = false } : null,
+            Verify = true,
+            OwnershipByName = job.OwnershipByName,
+            ReplacesSource = job.ReplaceSource,
+            // After an interruption, an application may have created the extra files.
+            ConfirmDelete = job.Delete ? RequireFirstAttempt : null,
+            ConfirmOverwrite = ConfirmAsync,
+        };
+        var filter = SnapshotSelection.ForJob(assignment, time);
+        var restore = await SnapshotRestore.FindAsync(vault.Repository, choice, filter, options, report, time, stop);
+        var outcome = await restore.RunAsync(stop);
 
         var resumed = earlier?.Request == request ? " Resumed after an interruption." : "";
         var result = report.Completed(
@@ -79,38 +75,26 @@ internal sealed class RestoreWorker(TimeProvider time) : Worker<RestoreJob>(Rest
         );
         if (outcome.Failure is { } failure)
             return ResultOf(failure) with { Figures = result.Figures };
-        return (RepairFailure(restore.Snapshot, job.Target) ?? outcome.MatchFailure) is { } lack
+        return outcome.Lack is { } lack
             ? WorkerReport.Partial(ResultOf(lack) with { Figures = result.Figures })
             : result;
 
-        void RequireFirstAttempt()
+        void RequireFirstAttempt(Snapshot snapshot)
         {
             if (assignment.Checkpoint is not null)
                 throw Interrupted(assignment.Job, job.Target);
         }
 
-        async Task ConfirmAsync(bool inPlace, Func<Task<string?>> findConflict)
+        async Task ConfirmAsync(Snapshot snapshot, bool inPlace, Func<Task<string?>> findConflict)
         {
             var overwrites = job.Overwrite && assignment.Checkpoint is null;
             if (!overwrites && await findConflict() is { } path)
                 throw assignment.Checkpoint is null
                     ? RestoreChecks.WouldOverwrite(path)
                     : Interrupted(assignment.Job, path);
-            await talk.CheckpointAsync(new RestoreCheckpoint(request, restore.Snapshot.Id).ToJson(), stop);
+            await talk.CheckpointAsync(new RestoreCheckpoint(request, snapshot.Id).ToJson(), stop);
         }
     }
-
-    /// <summary>Nobody reads the warnings of a job that succeeds, so a restore that lacks data fails.</summary>
-    internal static HoldfastException? RepairFailure(Snapshot snapshot, string target) =>
-        snapshot.HasTag(ReservedTags.Repaired)
-            ? new(
-                ErrorKind.Conflict,
-                "restore.snapshot-repaired",
-                $"Snapshot {snapshot.ShortId} was repaired and lacks data. "
-                    + $"The rest was restored to {NameText.ForPeople(target)}.",
-                "Restore missing or corrupt files from an older snapshot or a copy of the vault."
-            )
-            : null;
 
     private static (string, long)[] FiguresOf(RestoreOutcome outcome) =>
         outcome.Files is { } files

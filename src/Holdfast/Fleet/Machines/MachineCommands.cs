@@ -75,6 +75,9 @@ internal static class MachineCommands
             target,
             paths,
             guards.Overwrite,
+            guards.OwnershipByName,
+            guards.NumericOwners,
+            guards.ReplaceSource,
             guards.Yes,
         }
             .Destructive()
@@ -87,21 +90,22 @@ internal static class MachineCommands
                     var (directory, worker) = (MachineDirectory.Find(run.Variable), run.Surroundings.ForWorker());
                     var (config, warn) = (directory.ReadConfig(), (Action<string>)display.Warn);
                     await using var opened = await directory.OpenVaultAsync(config, worker, warn, default, null, token);
-                    var choice = await LatestSnapshot.ResolveAsync(directory, run.Get(snapshot), token);
+                    var choice = await ServerLatest.ResolveAsync(directory, run.Get(snapshot), warn, token);
                     var vault = await opened.LockedAsync(token);
-                    var any = SnapshotSelection.Any(time);
-                    var restore = await SnapshotRestore.FindAsync(vault, choice, any, display, time, token);
                     var options = new SnapshotRestoreOptions
                     {
                         Target = run.Get(target),
                         Includes = [.. run.Get(paths).Select(OtherVolumes.PatternOf)],
                         CommandPrefix = MachineDirectory.CommandPrefix,
                         Overwrite = OverwriteOption.Parse(run.Get(guards.Overwrite)),
-                        ConfirmOverwrite = (inPlace, find) => guards.ConfirmOverwriteAsync(run, inPlace, find),
+                        OwnershipByName = guards.ReadOwnership(run),
+                        ReplacesSource = run.Get(guards.ReplaceSource),
+                        ConfirmOverwrite = (_, inPlace, find) => guards.ConfirmOverwriteAsync(run, inPlace, find),
                         DryRun = run.IsDryRun ? display.Item : null,
                     };
-                    var done = await restore.RunAsync(options, token);
-                    return TreeRestoreCommand.Conclude(run, done with { Failure = done.Failure ?? done.MatchFailure });
+                    var any = SnapshotSelection.Any(time);
+                    var restore = await SnapshotRestore.FindAsync(vault, choice, any, options, display, time, token);
+                    return TreeRestoreCommand.Conclude(run, await restore.RunAsync(token));
                 }
             );
     }

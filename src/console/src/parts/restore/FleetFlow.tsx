@@ -8,12 +8,12 @@ import { Step } from './Step';
 import { PointLabel, Timeline } from './Timeline';
 
 // The time of arrival, because the machine's own clock is not trusted.
-const pointOf = ({ id, arrived, paths, state }: FleetSnapshot): RestorePoint => ({
+const pointOf = ({ id, arrived, paths, state, suspect }: FleetSnapshot): RestorePoint => ({
   id,
   taken: arrived,
   consistency: 'unknown',
   detail: some(paths, 1),
-  warnings: state === 'completed' ? [] : [words(state ?? 'unreported')],
+  warnings: [...(suspect ? ['Suspect'] : []), ...(state === 'completed' ? [] : [words(state ?? 'unreported')])],
 });
 
 export function FleetFlow({ machine, snapshot }: { machine: string; snapshot: string | null }) {

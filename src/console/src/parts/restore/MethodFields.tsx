@@ -21,6 +21,11 @@ const networks = [
   { value: 'none', label: 'None (isolated)' },
   { value: 'user', label: 'Outgoing connections (NAT)' },
 ];
+const owners = [
+  { value: '', label: 'Keep the numbers, but stop if one is another account' },
+  { value: 'names', label: 'Find the accounts by name' },
+  { value: 'numbers', label: 'Always keep the numbers' },
+];
 
 /** The options of the chosen method. */
 export function MethodFields({ backup, draft, set }: FieldsProps) {
@@ -31,6 +36,19 @@ export function MethodFields({ backup, draft, set }: FieldsProps) {
     onChange: (event: { currentTarget: { value: string } }) => set({ [name]: event.currentTarget.value }),
   });
   const flag = (name: FieldOf<boolean>) => ({ checked: draft[name], onChange: () => set({ [name]: !draft[name] }) });
+  const fileOptions = (
+    <details>
+      <summary>Owners and databases</summary>
+      <Stack my="xs" maw={560}>
+        {backup.kind !== 'image' && <NativeSelect label="Ownership by name" data={owners} {...text('owners')} />}
+        <Checkbox
+          label="A PostgreSQL among the files replaces its source"
+          description="It keeps its links and archive settings. Otherwise, one at another path is an isolated copy."
+          {...flag('replaceSource')}
+        />
+      </Stack>
+    </details>
+  );
   if (method === 'files')
     return (
       <>
@@ -38,6 +56,7 @@ export function MethodFields({ backup, draft, set }: FieldsProps) {
           <InsideOptionsForm vault={backup.store} value={draft.image} onChange={(image) => set({ image, paths: [] })} />
         )}
         <FileBrowser key={JSON.stringify(draft.image)} backup={backup} draft={draft} set={set} />
+        {!backup.isWindows && fileOptions}
       </>
     );
   return (

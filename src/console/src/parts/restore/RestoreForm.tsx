@@ -110,7 +110,7 @@ function Form({ backup }: { backup: Backup }) {
                 {draft.method === 'volume' ? (
                   <ScenarioOptions
                     vault={backup.store}
-                    options={options.filter(({ name }) => !['snapshot', 'as-of', 'undo'].includes(name))}
+                    options={options.filter(({ name }) => !['snapshot', 'as-of', 'suspect', 'undo'].includes(name))}
                     values={draft.options}
                     onChange={(options) => set({ options })}
                   />

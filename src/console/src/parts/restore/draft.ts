@@ -66,6 +66,8 @@ export interface Draft extends RecoveryDraft {
   image: InsideQuery;
   format: string;
   replaceSource: boolean;
+  /** Empty to stop if a recorded number is another account on the target. */
+  owners: string;
   timeline: string;
   earlierServer: boolean;
   only: string;
@@ -95,6 +97,7 @@ export function defaultDraft(backup: Backup): Draft {
     image: { with: null, luksKeyFile: null, imageFormat: null },
     format: 'qcow2',
     replaceSource: false,
+    owners: '',
     timeline: '',
     earlierServer: false,
     only: '',
@@ -126,6 +129,12 @@ export const writesFile = (method: Method) => method === 'image' || method === '
 export const hasTarget = (method: Method) => method !== 'vm' && method !== 'iscsi' && method !== 'volume';
 export const insideOf = ({ kind }: Backup, draft: Draft) =>
   kind === 'image' && draft.method === 'files' ? draft.image : null;
+
+/** The fields of a request that say how files are restored. */
+export const fileChoices = ({ owners, replaceSource }: Draft) => ({
+  ...(owners ? { ownershipByName: owners === 'names' } : {}),
+  ...(replaceSource ? { replaceSource } : {}),
+});
 
 /** What must be corrected before a preview; null if nothing. */
 export function problemOf(backup: Backup, draft: Draft): string | null {

@@ -6,7 +6,7 @@ import { call } from '../../api/world';
 import { bytes, count, moment, some } from '../format';
 import { insideFields } from '../insideOptions';
 import { startRequest, type RecoveryKind } from '../recoveries';
-import { databaseOf, insideOf, isInPlace, writesFile, type Backup, type Draft } from './draft';
+import { databaseOf, fileChoices, insideOf, isInPlace, writesFile, type Backup, type Draft } from './draft';
 import { serverRole } from './serverRole';
 
 /** A preview, and the request that it describes. Nothing else starts a restore, so the two cannot differ. */
@@ -68,6 +68,7 @@ async function planFiles(backup: Backup, draft: Draft): Promise<Plan> {
     target,
     node,
     ...insideFields(insideOf(backup, draft)),
+    ...(isImage ? {} : fileChoices(draft)),
   };
   const start = (overwrite: boolean) => (reason: string) =>
     call('POST /restores', { body: { ...request, overwrite }, reason });
@@ -140,8 +141,10 @@ async function planDatabase(vault: string, wanted: DatabaseWanted, draft: Draft)
   };
 }
 
-async function planFleet({ store: name, snapshot }: Backup, { target, paths }: Draft): Promise<Plan> {
-  const request = { params: { name }, body: { snapshot, target, paths: paths.length > 0 ? paths : null } };
+async function planFleet({ store: name, snapshot }: Backup, draft: Draft): Promise<Plan> {
+  const { target, paths } = draft;
+  const body = { snapshot, target, paths: paths.length > 0 ? paths : null, ...fileChoices(draft) };
+  const request = { params: { name }, body };
   return {
     summary: `At its next poll, ${name} restores ${some(paths) || 'all files'} to ${target}.`,
     notes: ['The machine’s own configuration must allow restores.'],

@@ -17,6 +17,7 @@ export const pointOf = (row: SnapshotRow): RestorePoint => ({
   consistency: row.consistency,
   verified: row.proof?.state === 'completed',
   warnings: [
+    row.suspect && 'Suspect',
     row.lacksData && 'Incomplete',
     row.safetyCopy && 'Safety copy',
     row.status === 'forgotten' && 'Forgotten',

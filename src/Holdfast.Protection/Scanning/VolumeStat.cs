@@ -1,7 +1,6 @@
 using Holdfast.Linux.Native;
-using Holdfast.Protection.Scanning;
 
-namespace Holdfast.Sync.Scanning;
+namespace Holdfast.Protection.Scanning;
 
 /// <summary>The result of statfs.</summary>
 internal readonly record struct VolumeStat(uint Type, long TotalBytes, long FreeBytes)
@@ -14,6 +13,7 @@ internal readonly record struct VolumeStat(uint Type, long TotalBytes, long Free
     private const uint F2fs = 0xF2F52010;
     private const uint Overlay = 0x794C7630;
     private const uint Proc = 0x9FA0;
+    private const uint Fuse = 0x65735546;
     private const uint Nfs = 0x6969;
     private const uint Cifs = 0xFF534D42;
     private const uint Smb2 = 0xFE534D42;
@@ -33,6 +33,9 @@ internal readonly record struct VolumeStat(uint Type, long TotalBytes, long Free
     public bool IsSmb => Type is Cifs or Smb2;
 
     public bool IsShare => IsSmb || Type == Nfs;
+
+    /// <summary>Gets whether it is FUSE, which syncfs does not reach.</summary>
+    public bool IsFuse => Type == Fuse;
 
     public bool IsProc => Type == Proc;
 
