@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Holdfast.EndToEnd.Tests.Labs;
 
-/// <summary>A copy of the product that reports version 0.3.0: an upgrade target that needs no compilation.</summary>
+/// <summary>A copy of the product that reports version 0.4.0: an upgrade target that needs no compilation.</summary>
 internal static class RestampedProduct
 {
     private static readonly string[] VersionedFiles = ["holdfast.dll", "holdfast-leash.dll", "Holdfast.Agent.dll"];
@@ -26,7 +26,7 @@ internal static class RestampedProduct
     private static void Restamp(string path)
     {
         var version = FileVersionInfo.GetVersionInfo(path).ProductVersion!;
-        var next = version.Replace("0.2.0", "0.3.0", StringComparison.Ordinal);
+        var next = version.Replace("0.3.0", "0.4.0", StringComparison.Ordinal);
         var image = File.ReadAllBytes(path);
         foreach (var encoding in (Encoding[])[Encoding.UTF8, Encoding.Unicode])
         {

@@ -47,17 +47,17 @@ public sealed class RollingUpgradeTests(ThreeNodesAndNextBuild lab, ITestOutputH
         // Not everywhere yet: nothing is touched.
         await InstallAsync(2, a, b);
         var refused = await Cluster.RefusedAsync(a, 4, "upgrade.not-installed", "cluster", "upgrade");
-        Assert.Contains("c has 0.2.0", refused, StringComparison.Ordinal);
+        Assert.Contains("c has 0.3.0", refused, StringComparison.Ordinal);
         await lab.UntilAsync(async () => (await Cluster.QueryAsync(a, "audit")).EnumerateArray()
             .Any(entry => entry.Text("what").Contains("/v1/upgrade", StringComparison.Ordinal) && entry.Text("outcome") == "refused (409)"), "the refusal is audited");
-        Assert.All(await BuildsAsync(a), node => Assert.StartsWith("0.2.0", node.Text("agent"), StringComparison.Ordinal));
+        Assert.All(await BuildsAsync(a), node => Assert.StartsWith("0.3.0", node.Text("agent"), StringComparison.Ordinal));
 
         // One node: the others are of the older build, and nothing that they could not read gets into the store.
         await InstallAsync(2, c);
         await Cluster.CommandAsync(a, "node", "upgrade", "c");
         await lab.OnlineAsync("pinned", c);
         await Cluster.CommandAsync(a, "delete", "pinned", "--yes");
-        Assert.Equal(["0.2.0", "0.2.0", "0.3.0"], (await BuildsAsync(a)).Select(node => node.Text("agent").Split('+')[0]));
+        Assert.Equal(["0.3.0", "0.3.0", "0.4.0"], (await BuildsAsync(a)).Select(node => node.Text("agent").Split('+')[0]));
         var file = await c.WriteAsync(Declarations.Sleeping("told", "purpose: a key that the older build does not know"));
         if (Tier.IsLong)
         {
@@ -71,7 +71,7 @@ public sealed class RollingUpgradeTests(ThreeNodesAndNextBuild lab, ITestOutputH
         await InterruptAsync(b);
         var told = await ResumeAsync(a);
         output.WriteLine(told);
-        Assert.Equal(["0.3.0", "0.3.0", "0.3.0"], (await BuildsAsync(a)).Select(node => node.Text("agent").Split('+')[0]));
+        Assert.Equal(["0.4.0", "0.4.0", "0.4.0"], (await BuildsAsync(a)).Select(node => node.Text("agent").Split('+')[0]));
         Assert.All((await Cluster.QueryAsync(a, "node", "list")).EnumerateArray(), node => Assert.Equal("active", node.Text("intent")));
         if (Tier.IsLong) await Cluster.RefusedAsync(c, 4, "format.not-yet", "apply", "-f", file);
 
@@ -119,7 +119,7 @@ public sealed class RollingUpgradeTests(ThreeNodesAndNextBuild lab, ITestOutputH
 
         Assert.True(result.ExitCode == 4, $"{result.ExitCode}: {result.Output}");
         Assert.Matches($@"(?s)Node {upgraded.Name} runs .*MiB free.*\[upgrade\.unwell\]", result.Output);
-        Assert.Equal(["0.2.0", "0.2.0", "0.3.0"], (await BuildsAsync(asked)).Select(node => node.Text("agent").Split('+')[0]));
+        Assert.Equal(["0.3.0", "0.3.0", "0.4.0"], (await BuildsAsync(asked)).Select(node => node.Text("agent").Split('+')[0]));
     }
 
     private async Task RequireMissingRoleReportedAsync(LabHost asked)
