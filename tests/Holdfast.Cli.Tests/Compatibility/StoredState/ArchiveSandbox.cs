@@ -74,6 +74,9 @@ public class ArchiveSandbox : IAsyncLifetime
     /// <summary>Returns the path by which this process reaches a file of the archive.</summary>
     public string Resolve(string path) => $"/proc/{Shell.Id}/root/run/site/{path}";
 
+    /// <summary>Returns the lines of a file in which the generator recorded what the release reported.</summary>
+    public string[] Expected(string name) => File.ReadAllLines(Resolve($"expected/{name}"));
+
     public Task DisposeAsync()
     {
         _shell?.Dispose();

@@ -24,11 +24,15 @@ END
 
 install_stand_in() { install -m 755 <(echo '#!/bin/sh -e' && cat) "/run/input/stand-ins/$1"; } # NAME
 
-start_cluster() {
+start_nodes() {
   power_on a b
   eventually all_nodes_are_up
   on a holdfast cluster start
   eventually on a holdfast policy list
+}
+
+start_cluster() {
+  start_nodes
   eventually on a holdfast fleet list
 }
 
@@ -88,21 +92,28 @@ store_logs() {
   for job in $(policy_jobs database '(.name | endswith("-log"))'); do run_job "$job"; done
 }
 
-fleet_snapshots() { on a holdfast fleet snapshots laptop --json | jq -r '.snapshots[].id'; }
+fleet_snapshots() { # [FILTER]
+  on a holdfast fleet snapshots laptop --json | jq -r ".snapshots[] | select(${1:-true}) | .id"
+}
 
-# A stopped job is skipped. If a build starts it again, it runs here, and removes what the release kept.
-prune_by_policies() {
+# A stopped or paused job is skipped. If a build starts it again, it runs here, and expires what the release kept.
+run_prune_jobs() {
   local job
-  for job in $(policy_jobs prune '.status != "disabled"'); do run_job "$job"; done
+  for job in $(policy_jobs prune '.status != "disabled" and .status != "paused"'); do run_job "$job"; done
+}
+
+prune_by_policies() {
+  run_prune_jobs
   on a holdfast fleet prune laptop --yes
   eventually has_copies "$(fleet_snapshots | wc -l)"
 }
 
-# Prints a line for each snapshot. A merge gives log snapshots new IDs, so there is a line for each file of those.
+# Prints a line for each snapshot that has not expired. Only the fleet lists its trash by default. A merge gives log
+# snapshots new IDs, so there is a line for each file of those.
 describe_points() {
   local vault id host
   {
-    fleet_snapshots | sed 's/^/snapshot fleet /'
+    fleet_snapshots '.deleteAfter == null' | sed 's/^/snapshot fleet /'
     for vault in vault offsite offsite/fleet/laptop; do
       holdfast snapshots --vault $vault --json |
         jq -r "map(select(.databaseBackup != \"log\"))[] | \"snapshot $vault \(.hostname) \(.time) \(.id)\""
