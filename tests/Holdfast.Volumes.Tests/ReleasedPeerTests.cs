@@ -3,8 +3,6 @@ namespace Holdfast.Volumes.Tests;
 [Tier(Tier.Integration), Area(Area.Upgrade)]
 public sealed class ReleasedPeerTests
 {
-    private const string Release = "3d1cd8b2";
-
     private const string Work = """
         set -x; mkdir -p tree; echo content > tree/f; chown 7 tree/f; chmod 640 tree/f; tar -cf tree.tar tree
         for pair in ab ba; do
@@ -24,7 +22,7 @@ public sealed class ReleasedPeerTests
     {
         await using var lab = await VolumeLab.StartAsync();
         await lab.B.KillAsync();
-        await lab.B.MountAsync(Wait.Limit, Wait.Limit, release: Release);
+        await lab.B.MountAsync(Wait.Limit, Wait.Limit, isReleased: true);
         await lab.RunAsync(Work);
         using var ofRelease = lab.B.Open("g");
         using var deferred = lab.A.Open("f");
@@ -33,7 +31,7 @@ public sealed class ReleasedPeerTests
         NewFileTests.SetAttributes(lab, deferred);
 
         await lab.StopServerAsync(Fault.PowerCut);
-        var (released, serve) = new ReleasedBuild(Release).StartServer(lab.Disk.Path, ["a", "b"]);
+        var (released, serve) = new ReleasedBuild().StartServer(lab.Disk.Path, ["a", "b"]);
         await using (released)
         {
             lab.A.ServeWithRelease = lab.B.ServeWithRelease = serve;

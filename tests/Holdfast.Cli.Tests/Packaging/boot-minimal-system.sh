@@ -28,11 +28,8 @@ version=$("$checkout/dist/holdfast" --version | sed -n '1s/^holdfast \([0-9.]*\)
 pack first "$version"
 pack newer "9${version:1}"
 cp "$here/package-lifecycle.sh" "$checkout/docs/guides/install.md" "$work/test/"
-mkdir -p "$work/test/released/packaging/systemd"
-first_release=$(head -n 1 "$checkout/packaging/releases") # It had no package, only the script.
-for file in install packaging/systemd/holdfast.service; do
-  git -C "$checkout" show "$first_release:$file" >"$work/test/released/$file"
-done
+mkdir "$work/test/released"
+git -C "$checkout" show "$(<"$checkout/packaging/releases"):install" >"$work/test/released/install"
 
 # The container has no network, so what it will install is downloaded here, but not installed.
 suite=$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)

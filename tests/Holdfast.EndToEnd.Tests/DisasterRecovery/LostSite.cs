@@ -146,10 +146,10 @@ public class LostSite() : ClusterFixture(["a"], profile: "wan")
         );
 }
 
-/// <summary>The same site, which ran the newest release.</summary>
+/// <summary>The same site, which ran the last release.</summary>
 public sealed class LostReleasedSite : LostSite
 {
-    protected override string Product => Repository.ReleasedProduct(Repository.Releases.Last());
+    protected override string Product => Repository.ReleasedProduct;
 
     protected override string NextProduct => Repository.Product;
 }

@@ -14,13 +14,9 @@ internal static class Repository
     /// <exception cref="InvalidOperationException">There is none yet.</exception>
     public static string NextProduct => Find("artifacts/next", "./build --next");
 
-    /// <summary>Gets the releases, oldest first, each as the first 8 characters of its commit.</summary>
-    public static IEnumerable<string> Releases =>
-        File.ReadLines(Path.Combine(Root, "packaging", "releases")).Select(commit => commit[..8]);
-
-    /// <summary>Returns the folder with the build of a release.</summary>
+    /// <summary>Gets the folder with the build of the last release.</summary>
     /// <exception cref="InvalidOperationException">There is none yet.</exception>
-    public static string ReleasedProduct(string release) => Find($"artifacts/released/{release}", "./build --released");
+    public static string ReleasedProduct => Find(LastRelease.Directory, "./build --released");
 
     private static string Find(string folder, string command) =>
         Path.Combine(Root, folder) is var path && File.Exists(Path.Combine(path, "holdfast")) && File.Exists(Path.Combine(path, "holdfast-leash")) ? path

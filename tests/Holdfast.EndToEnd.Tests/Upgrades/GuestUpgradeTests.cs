@@ -11,10 +11,9 @@ namespace Holdfast.EndToEnd.Tests.Upgrades;
 [Tier(Tier.Lab), Area(Area.Upgrade)]
 public sealed class GuestUpgradeTests : IAsyncLifetime
 {
-    private const string FirstWithGuests = "c1d8ed89";
     private const int Current = 2;
 
-    private readonly ReleasedCluster _lab = new(FirstWithGuests);
+    private readonly ReleasedCluster _lab = new();
 
     public Task InitializeAsync() => _lab.InitializeAsync();
 
@@ -33,8 +32,7 @@ public sealed class GuestUpgradeTests : IAsyncLifetime
         await _lab.ReplaceAgentAsync(b, LabGuest.Name);
         await guest.CountsAsync(boots: 1);
 
-        Assert.False((await guest.ShowAsync()).GetProperty("hasConsole").GetBoolean());
-        await _lab.Cluster.RefusedAsync(b, 4, "vm.no-console", "vm", "console", LabGuest.Name);
+        Assert.True((await guest.ShowAsync()).GetProperty("hasConsole").GetBoolean());
         await MoveAsync("c");
         await MoveAsync("b");
         Assert.True((await guest.ShowAsync()).GetProperty("hasConsole").GetBoolean());

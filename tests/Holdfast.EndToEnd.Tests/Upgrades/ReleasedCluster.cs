@@ -2,11 +2,10 @@ using Holdfast.EndToEnd.Tests.Labs;
 
 namespace Holdfast.EndToEnd.Tests.Upgrades;
 
-/// <summary>Three members that run a release and can upgrade to this build, with two shared disks.</summary>
-internal sealed class ReleasedCluster(string release)
-    : ClusterFixture(["a", "b", "c"], profile: "wan", standbyAgents: true)
+/// <summary>Three members that run the release and can upgrade to this build, with two shared disks.</summary>
+internal sealed class ReleasedCluster() : ClusterFixture(["a", "b", "c"], profile: "wan", standbyAgents: true)
 {
-    protected override string Product => Repository.ReleasedProduct(release);
+    protected override string Product => Repository.ReleasedProduct;
 
     protected override string NextProduct => Repository.Product;
 

@@ -1,4 +1,3 @@
-using System.Net;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 
@@ -9,10 +8,9 @@ namespace Holdfast.Management.Tests.Service;
 public sealed class ReleasedSignInTests
 {
     private const string Password = "a long enough one";
-    private static readonly string Released = Path.Join(DevService.Root(), "artifacts/released/c1d8ed89/holdfast");
 
     [ReleasedFact]
-    public async Task Released_credentials_and_approvals_work_and_new_features_wait_for_the_format()
+    public async Task Released_credentials_and_approvals_work_after_an_upgrade_and_after_a_rollback()
     {
         using var state = new TempDirectory("hfm");
         var address = FreeAddress();
@@ -20,7 +18,7 @@ public sealed class ReleasedSignInTests
             second = new(address),
             script = new(address);
         JsonElement approval = default;
-        await RunAsync(Released, state, address, async process =>
+        await RunAsync(LastRelease.Program, state, address, async process =>
         {
             await process.WaitForOutputAsync("one-time password");
             await admin.SignInAsync(
@@ -56,63 +54,10 @@ public sealed class ReleasedSignInTests
                 new { digest = approval.Field("digest") }
             );
             Assert.Equal("done", done.GetProperty("approval").Field("state"));
-
-            var notYet = (HttpStatusCode.Conflict, "format.not-yet");
-            var url = "http://127.0.0.1:1";
-            (string Path, object Body)[] newer =
-            [
-                (
-                    "channels/c",
-                    new
-                    {
-                        name = "c",
-                        minSeverity = "info",
-                        webhook = new { url },
-                    }
-                ),
-                ("channels/c", new { name = "c", webhook = new { url, format = "teams" } }),
-                ("people/anna@example.org", new { password = Password }),
-                ("settings", new { secondPerson = new { all = true }, trustedProxies = (string[])["127.0.0.1"] }),
-            ];
-            foreach (var (path, body) in newer)
-                Assert.Equal(notYet, await admin.RefusedAsync(HttpMethod.Put, path, body));
-            var client = new
-            {
-                issuer = "http://127.0.0.1:1",
-                clientId = "c",
-                clientSecret = "s",
-            };
-            Assert.Equal(
-                notYet,
-                await admin.RefusedAsync(
-                    HttpMethod.Post,
-                    "session/second-factor",
-                    new { name = "admin", password = Password }
-                )
-            );
-            Assert.Equal(notYet, await admin.RefusedAsync(HttpMethod.Put, "second-factor", new { required = true }));
-            Assert.Equal(notYet, await admin.RefusedAsync(HttpMethod.Put, "sso/secret", client));
-            using var policy = new StringContent(
-                "{ kind: Policy, name: p, fleet: [{ label: a, paths: [/a] }], schedule: every 1h }"
-            );
-            Assert.Equal(notYet, await admin.RefusedAsync(HttpMethod.Post, "apply", policy));
-            Assert.Equal(
-                notYet,
-                await admin.RefusedAsync(
-                    HttpMethod.Put,
-                    "alert-rules/x",
-                    new
-                    {
-                        name = "x",
-                        trigger = "token-expiring",
-                        severity = "warning",
-                    }
-                )
-            );
         });
 
         // A rollback reads what this build wrote.
-        await RunAsync(Released, state, address, async process =>
+        await RunAsync(LastRelease.Program, state, address, async process =>
         {
             await process.WaitForOutputAsync("The console is at");
             Assert.Equal("second", (await second.GetAsync("session")).Field("name"));
@@ -138,6 +83,6 @@ public sealed class ReleasedSignInTests
 
     private sealed class ReleasedFactAttribute : FactAttribute
     {
-        public ReleasedFactAttribute() => Skip = File.Exists(Released) ? null : "Needs ./build --released.";
+        public ReleasedFactAttribute() => Skip = File.Exists(LastRelease.Program) ? null : "Needs ./build --released.";
     }
 }

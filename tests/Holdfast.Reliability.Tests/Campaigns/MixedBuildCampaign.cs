@@ -16,12 +16,11 @@ internal sealed class MixedBuildCampaign(int seed, ITestOutputHelper output) : I
 {
     private const string Restic = "/usr/local/lib/holdfast-tests/fleet/bin/restic";
     private const int ResticLocked = 11;
-    private const int KilledByHangup = 128 + (int)ProcessSignal.Hangup;
     private const string Host = "files";
     private const int Kept = 2;
 
     private static readonly string Current = Path.Join(Repository.Root, "dist/holdfast");
-    private static readonly string Released = Path.Join(Repository.Root, "artifacts/released/3d1cd8b2/holdfast");
+    private static readonly string Released = LastRelease.Program;
 
     private readonly TempDirectory _scratch = new();
     private readonly Random _random = new(seed);
@@ -169,10 +168,6 @@ internal sealed class MixedBuildCampaign(int seed, ITestOutputHelper output) : I
                     _steps[key] = 0;
                 return true;
             }
-
-            // A release dies if restic probes it just after it has removed its lock. This build must not.
-            if (program == Released && result.ExitCode == KilledByHangup)
-                return false;
 
             var locked = program == Restic ? result.ExitCode == ResticLocked : result.Errors.Contains("lock.held");
             Assert.True(locked && attempt < 20, $"{program} {string.Join(' ', command)}: {result}");

@@ -45,10 +45,10 @@ internal sealed partial class LabNode : IAsyncDisposable
         TimeSpan ownerTimeout,
         TimeSpan silenceTimeout,
         int maxCacheWeight = 5000,
-        string? release = null
+        bool isReleased = false
     )
     {
-        string[] build = release is null ? [] : [ReleasedBuild.Command, release];
+        string[] build = isReleased ? [ReleasedBuild.Command] : [];
         var process = _process = StartProgram([
             .. build,
             "mount",

@@ -22,9 +22,9 @@ internal static class Program
             using var listener = UnixSockets.Listen(listening, stream => _ = server.ServeAsync(stream, member));
             await ReadLineAsync();
         }
-        else if (args is [ReleasedBuild.Command, var release, .. var arguments])
+        else if (args is [ReleasedBuild.Command, .. var arguments])
         {
-            await new ReleasedBuild(release).RunProgramAsync(arguments);
+            await new ReleasedBuild().RunProgramAsync(arguments);
         }
         else if (args is [MappingProcess.Command])
         {

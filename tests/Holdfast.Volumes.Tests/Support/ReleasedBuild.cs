@@ -3,12 +3,10 @@ using System.Runtime.Loader;
 
 namespace Holdfast.Volumes.Tests.Support;
 
-/// <summary>Runs a server or a mount of these tests with the libraries of a release.</summary>
-internal sealed class ReleasedBuild(string release) : AssemblyLoadContext
+/// <summary>Runs a server or a mount of these tests with the libraries of the release.</summary>
+internal sealed class ReleasedBuild : AssemblyLoadContext
 {
     public const string Command = "released";
-
-    private readonly string _directory = Path.Join(FindRoot(AppContext.BaseDirectory), "artifacts/released", release);
 
     public Task RunProgramAsync(string[] arguments) => (Task)Invoke(typeof(Program), nameof(Program.Main), [arguments]);
 
@@ -33,12 +31,9 @@ internal sealed class ReleasedBuild(string release) : AssemblyLoadContext
             return null;
 
         // From a stream, so that the release's precompiled code is not used with this runtime.
-        using var file = File.OpenRead(Path.Join(_directory, $"{assemblyName.Name}.dll"));
+        using var file = File.OpenRead(Path.Join(LastRelease.Directory, $"{assemblyName.Name}.dll"));
         return LoadFromStream(file);
     }
-
-    private static string FindRoot(string directory) =>
-        File.Exists(Path.Join(directory, "Holdfast.slnx")) ? directory : FindRoot(Path.GetDirectoryName(directory)!);
 
     private object Invoke(Type type, string method, object[] arguments) =>
         LoadFromAssemblyPath(type.Assembly.Location)

@@ -6,23 +6,19 @@ namespace Holdfast.Cli.Tests.Compatibility.Snapshots;
 /// <summary>Exit codes, error codes, and the codes of warnings, problems, findings, events and approvals.</summary>
 internal static partial class CodeInterface
 {
-    public static IEnumerable<InterfaceEntry> Describe()
+    public static IEnumerable<InterfaceEntry> Describe(Manual? manual)
     {
         var errors = ErrorReference.Errors().ToList();
-        var otherCodes = ProductSource
+        var areas = errors.Select(error => AreaOf(error.Code)).ToHashSet();
+        var codes = ProductSource
             .Files.SelectMany(text => DottedLiteral().Matches(text))
             .Select(match => match.Groups["code"].Value)
-            .Where(code => !FileName().IsMatch(code))
-            .ToList();
-        var areas = errors.Select(error => AreaOf(error.Code)).ToHashSet();
+            .Where(code => areas.Contains(AreaOf(code)) && !FileName().IsMatch(code));
         return
         [
-            new("exit", Enum.GetValues<ExitCode>().Select(code => $"{code}={(int)code}")),
+            new("exit", Enum.GetValues<ExitCode>().Select(code => $"{(int)code}")),
             .. errors.Select(error => new InterfaceEntry($"error {error.Code}", [$"exit={error.Exit}"])),
-            .. otherCodes
-                .GroupBy(AreaOf)
-                .Where(area => areas.Contains(area.Key))
-                .Select(area => new InterfaceEntry($"codes {area.Key}", area)),
+            new("codes", manual?.Shown(codes.Except(errors.Select(error => error.Code))) ?? codes),
         ];
     }
 
@@ -31,6 +27,6 @@ internal static partial class CodeInterface
     [GeneratedRegex("\"(?<code>[a-z][a-z-]+\\.[a-z][a-z0-9-]*[a-z0-9])\"")]
     private static partial Regex DottedLiteral();
 
-    [GeneratedRegex(@"\.(conf|crt|db|html|img|jsonl?|key|lock|log|mbstream|pem|pid|qcow2|raw|signal|sock)$")]
+    [GeneratedRegex(@"\.(conf|crt|db|html|img|jsonl?|key|lock|log|mbstream|pem|pid|qcow2|raw|rdb|signal|sock|sql)$")]
     private static partial Regex FileName();
 }

@@ -3,22 +3,25 @@ using Holdfast.Cli.CommandLine;
 
 namespace Holdfast.Cli.Tests.Compatibility.Snapshots;
 
-/// <summary>Commands with their aliases, flags and arguments, including hidden ones.</summary>
+/// <summary>Commands with their aliases, flags and arguments. The command reference shows all but hidden ones.</summary>
 internal static class CommandInterface
 {
-    public static IEnumerable<InterfaceEntry> Describe() =>
-        Describe(HoldfastCommandLine.Build(), HoldfastCommandLine.Name);
+    public static IEnumerable<InterfaceEntry> Describe(bool withHidden) =>
+        Describe(HoldfastCommandLine.Build(), HoldfastCommandLine.Name, withHidden);
 
-    private static IEnumerable<InterfaceEntry> Describe(Command command, string path)
+    private static IEnumerable<InterfaceEntry> Describe(Command command, string path, bool withHidden)
     {
-        var arguments = command.Arguments.Select((argument, index) => (Name: $"${index + 1}", argument.Arity)).ToList();
+        var arguments = command
+            .Arguments.Select((argument, index) => (Name: $"${index + 1}", argument.Arity, argument.Hidden))
+            .ToList();
         var flags =
             from option in command.Options
             from name in option.Aliases.Append(option.Name)
-            select (Name: name, option.Arity);
+            select (Name: name, option.Arity, Hidden: option.Hidden || !name.StartsWith('-'));
+        var inputs = arguments.Concat(flags).Where(input => withHidden || !input.Hidden);
         return
         [
-            new(path, arguments.Concat(flags).SelectMany(input => Forms(input.Name, input.Arity))),
+            new(path, inputs.SelectMany(input => Forms(input.Name, input.Arity))),
             InterfaceEntry.Requirements(
                 path,
                 [
@@ -27,8 +30,9 @@ internal static class CommandInterface
                 ]
             ),
             .. from child in command.Subcommands
+            where withHidden || !child.Hidden
             from name in child.Aliases.Append(child.Name)
-            from entry in Describe(child, $"{path} {name}")
+            from entry in Describe(child, $"{path} {name}", withHidden)
             select entry,
         ];
     }

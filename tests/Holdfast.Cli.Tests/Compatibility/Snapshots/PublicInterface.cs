@@ -1,28 +1,16 @@
 namespace Holdfast.Cli.Tests.Compatibility.Snapshots;
 
-/// <summary>Everything in this build that programs can rely on.</summary>
+/// <summary>What programs can use of this build.</summary>
 internal static class PublicInterface
 {
-    public static IReadOnlyList<InterfaceEntry> Describe()
-    {
-        InterfaceEntry[] entries =
-        [
-            .. CommandInterface.Describe(),
-            .. CodeInterface.Describe(),
-            .. JsonInterface.Describe(),
-            .. EnvironmentInterface.Describe(),
-            .. YamlInterface.Describe(),
+    /// <param name="manual">Limits it to what is documented; null for everything.</param>
+    public static IReadOnlyList<InterfaceEntry> Describe(Manual? manual) =>
+        InterfaceEntry.Merge([
+            .. CommandInterface.Describe(withHidden: manual is null),
+            .. CodeInterface.Describe(manual),
+            .. JsonInterface.Describe(manual),
+            .. EnvironmentInterface.Describe(manual),
+            .. YamlInterface.Describe(manual),
             .. RestInterface.Describe(),
-        ];
-        return
-        [
-            .. entries
-                .GroupBy(entry => entry.Name)
-                .OrderBy(group => group.Key, StringComparer.Ordinal)
-                .Select(group => new InterfaceEntry(
-                    group.Key,
-                    new SortedSet<string>(group.SelectMany(entry => entry.Members), StringComparer.Ordinal)
-                )),
-        ];
-    }
+        ]);
 }

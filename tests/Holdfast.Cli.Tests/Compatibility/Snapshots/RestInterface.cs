@@ -2,89 +2,97 @@ using System.Text.Json.Nodes;
 
 namespace Holdfast.Cli.Tests.Compatibility.Snapshots;
 
-/// <summary>The routes and schemas of the OpenAPI document, which another test compares with the service.</summary>
-internal static class RestInterface
+/// <summary>The routes of the OpenAPI document, which another test compares with the service.</summary>
+/// <remarks>No request or response contains a schema's name, so an object is named by its place in the message.</remarks>
+internal sealed class RestInterface(JsonNode document)
 {
-    public static IEnumerable<InterfaceEntry> Describe()
-    {
-        var document = JsonNode.Parse(File.ReadAllBytes(Path.Combine(Repository.Root, "docs/api/openapi.json")))!;
-        var schemas = document["components"]!["schemas"]!;
-        var routes = (
-            from path in Members(document["paths"])
-            from method in Members(path.Value)
-            select (Name: $"{method.Key.ToUpperInvariant()} {path.Key}", Operation: method.Value!)
-        ).ToList();
+    private const string ErrorResponse = "default";
 
-        HashSet<string> requests = [];
-        foreach (var route in routes)
-            AddReferencedSchemas(route.Operation["requestBody"], schemas, requests);
+    public static IEnumerable<InterfaceEntry> Describe() =>
+        new RestInterface(
+            JsonNode.Parse(File.ReadAllBytes(Path.Combine(Repository.Root, "docs/api/openapi.json")))!
+        ).DescribeRoutes();
+
+    public IEnumerable<InterfaceEntry> DescribeRoutes() =>
+        from path in Members(document["paths"])
+        from method in Members(path.Value)
+        from entry in DescribeRoute($"{method.Key.ToUpperInvariant()} {path.Key}", method.Value!)
+        select entry;
+
+    private IEnumerable<InterfaceEntry> DescribeRoute(string name, JsonNode operation)
+    {
+        var parameters = Items(operation["parameters"]).ToList();
+        var body = operation["requestBody"];
         return
         [
-            .. routes.SelectMany(route => DescribeRoute(route.Name, route.Operation)),
-            .. Members(schemas).Select(schema => new InterfaceEntry($"schema {schema.Key}", FieldsOf(schema.Value!))),
-            .. requests.Select(name =>
-                InterfaceEntry.Requirements($"schema {name}", Texts(schemas[name]!["required"]))
-            ),
-        ];
-    }
-
-    private static IEnumerable<InterfaceEntry> DescribeRoute(string name, JsonNode operation) =>
-        [
-            new(
-                name,
-                [
-                    .. Items(operation["parameters"]).Select(one => $"{one["name"]}={ShapeOf(one["schema"])}"),
-                    .. Contents("body", operation["requestBody"]),
-                    .. Members(operation["responses"]).SelectMany(response => Contents(response.Key, response.Value)),
-                ]
-            ),
+            new(name, parameters.Select(parameter => $"{parameter["name"]}={TypeOf(parameter["schema"])}")),
             InterfaceEntry.Requirements(
                 name,
                 [
-                    .. Items(operation["parameters"]).Where(IsRequired).Select(one => $"{one["name"]}"),
-                    .. IsRequired(operation["requestBody"]) ? ["body"] : Array.Empty<string>(),
+                    .. parameters.Where(IsRequired).Select(parameter => $"{parameter["name"]}"),
+                    .. IsRequired(body) ? ["body"] : Array.Empty<string>(),
                 ]
             ),
+            .. body is null ? [] : DescribeMessage(name, "body", body),
+            .. Members(operation["responses"])
+                .SelectMany(response =>
+                    DescribeMessage(response.Key == ErrorResponse ? "REST" : name, response.Key, response.Value!)
+                ),
         ];
+    }
 
-    private static IEnumerable<string> Contents(string name, JsonNode? message) =>
-        message is null
-            ? []
-            : Members(message["content"])
-                .Select(content => $"{name}={content.Key},{ShapeOf(content.Value!["schema"])}")
-                .DefaultIfEmpty(name);
-
-    private static IEnumerable<string> FieldsOf(JsonNode schema) =>
+    private IEnumerable<InterfaceEntry> DescribeMessage(string route, string name, JsonNode message)
+    {
+        var contents = Members(message["content"]);
+        return
         [
-            .. Texts(schema["enum"]),
-            .. Members(schema["properties"]).Select(property => $"{property.Key}={ShapeOf(property.Value)}"),
-            .. Items(schema["anyOf"]).SelectMany(FieldsOf),
+            new(route, contents.Select(one => $"{name}={one.Key},{TypeOf(one.Value!["schema"])}").DefaultIfEmpty(name)),
+            .. contents.SelectMany(one => DescribeValue($"{route} {name}", one.Value!["schema"], name == "body", [])),
         ];
+    }
 
-    private static string ShapeOf(JsonNode? node) =>
-        node switch
+    /// <param name="parents">The schemas that contain the value. One that contains itself is described once.</param>
+    private IEnumerable<InterfaceEntry> DescribeValue(string place, JsonNode? node, bool isInput, JsonNode[] parents)
+    {
+        if (Resolve(node) is not { } schema || parents.Contains(schema))
+            return [];
+        var fields = Members(schema["properties"]);
+        string[] members = [.. Texts(schema["enum"]), .. fields.Select(field => $"{field.Key}={TypeOf(field.Value)}")];
+        List<InterfaceEntry> entries = members.Length > 0 ? [new(place, members)] : [];
+        if (isInput && fields.Count > 0)
+            entries.Add(InterfaceEntry.Requirements(place, Texts(schema["required"])));
+
+        (string Step, JsonNode? Schema)[] parts =
+        [
+            ("[]", schema["items"]),
+            ("{}", schema["additionalProperties"]),
+            .. Items(schema["anyOf"]).Select(choice => ("", choice)),
+            .. fields.Select(field => ($".{field.Key}", field.Value)),
+        ];
+        return entries.Concat(
+            parts.SelectMany(part => DescribeValue(place + part.Step, part.Schema, isInput, [.. parents, schema]))
+        );
+    }
+
+    private string TypeOf(JsonNode? node) =>
+        Resolve(node) switch
         {
-            not JsonObject { Count: > 0 } => "any",
-            _ when node["$ref"] is { } reference => NameOf(reference),
-            _ when node["items"] is { } item => $"[{ShapeOf(item)}]",
-            _ when node["additionalProperties"] is JsonObject value => $"{{{ShapeOf(value)}}}",
-            _ => string.Join(
+            not { Count: > 0 } => "any",
+            var schema when schema["items"] is { } item => $"[{TypeOf(item)}]",
+            var schema when schema["additionalProperties"] is JsonObject value => $"{{{TypeOf(value)}}}",
+            var schema when schema.ContainsKey("enum") => "string",
+            var schema => string.Join(
                 '|',
-                Texts(node["type"])
-                    .Concat(Items(node["anyOf"]).Select(ShapeOf))
+                Texts(schema["type"])
+                    .Concat(Items(schema["anyOf"]).Select(TypeOf))
                     .Where(type => type is not ("null" or ""))
             ),
         };
 
-    private static void AddReferencedSchemas(JsonNode? node, JsonNode schemas, HashSet<string> found)
-    {
-        if (node is JsonObject && node["$ref"] is { } reference && found.Add(NameOf(reference)))
-            AddReferencedSchemas(schemas[NameOf(reference)], schemas, found);
-        foreach (var child in Members(node).Select(member => member.Value).Concat(Items(node)))
-            AddReferencedSchemas(child, schemas, found);
-    }
-
-    private static string NameOf(JsonNode reference) => reference.ToString().Split('/')[^1];
+    private JsonObject? Resolve(JsonNode? node) =>
+        (node as JsonObject)?["$ref"] is { } reference
+            ? document["components"]!["schemas"]![reference.ToString().Split('/')[^1]]!.AsObject()
+            : node as JsonObject;
 
     private static bool IsRequired(JsonNode? input) => (bool?)input?["required"] == true;
 

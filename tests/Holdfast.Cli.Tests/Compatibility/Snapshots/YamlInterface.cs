@@ -34,16 +34,19 @@ internal static partial class YamlInterface
         name: p
         zzzzzzzz: 1
         items: [{ zzzzzzzz: 1, server: { zzzzzzzz: 1 } }]
+        copies: [{ zzzzzzzz: 1 }]
         schedule: { zzzzzzzz: 1 }
         retention: { zzzzzzzz: 1 }
         verification: { zzzzzzzz: 1 }
         """;
 
-    public static IEnumerable<InterfaceEntry> Describe() =>
+    // The reference is generated from the same rules as the entries of resource types and job kinds.
+    public static IEnumerable<InterfaceEntry> Describe(Manual? manual) =>
         [
-            new("yaml", ProductSource.YamlKeys()),
-            new("yaml job aliases", JobAliases()),
-            .. Sections(),
+            .. Sections()
+                .Append(new("yaml", ProductSource.YamlKeys()))
+                .Append(new("yaml job aliases", JobAliases()))
+                .Select(entry => entry with { Members = manual?.Shown(entry.Members) ?? entry.Members }),
             .. ResourceTypes.All.SelectMany(type => Describe($"resource {type.Name}", type.Properties)),
             .. JobKinds.All.SelectMany(kind => Describe($"job {kind.Name}", kind.Properties)),
         ];
