@@ -22,6 +22,7 @@ internal static class RecoveryDeclaration
     public static void Validate(StartRecoveryRequest request)
     {
         var isRestore = request.Kind == RecoveryKind.InstantRestore;
+        var isOfFiles = isRestore && request.Database is null;
         (string Field, bool IsMisplaced)[] fields =
         [
             ("database", request.Database is not null && !isRestore),
@@ -31,6 +32,8 @@ internal static class RecoveryDeclaration
             ("imageFormat", request.ImageFormat is not null && isRestore),
             ("iscsi", request.Iscsi is not null && request.Kind != RecoveryKind.Iscsi),
             ("vm", request.Vm is not null && request.Kind != RecoveryKind.Vm),
+            ("ownershipByName", request.OwnershipByName is not null && !isOfFiles),
+            ("replaceSource", request.ReplaceSource && !isOfFiles),
             ("database.only", request.Database?.Only is not null),
         ];
         if (fields.FirstOrDefault(field => field.IsMisplaced).Field is { } misplaced)
@@ -104,7 +107,11 @@ internal static class RecoveryDeclaration
 
     private static YamlBuilder AddRestore(YamlBuilder resource, StartRecoveryRequest request) =>
         request.Database is not { } database
-            ? resource.Add("target", request.Target).Add("snapshot", request.Snapshot)
+            ? resource
+                .Add("target", request.Target)
+                .Add("snapshot", request.Snapshot)
+                .Add("ownership-by-name", request.OwnershipByName is { } byName ? (byName ? "yes" : "no") : null)
+                .Add("replace-source", Flag(request.ReplaceSource))
             : resource
                 .Add("target", request.Target)
                 .Add("database", database.Name)

@@ -15,7 +15,6 @@ internal static class InstantTreeOptions
         "--verify",
         "--delete",
         "--no-sparse",
-        "--ownership-by-name",
         "--dry-run",
         "--inside",
         "--overwrite",
@@ -36,7 +35,7 @@ internal static class InstantTreeOptions
     public static InstantRestoreRequest Request(
         Invocation run,
         string snapshot,
-        string target,
+        InstantTreeRestore restore,
         VaultAccess access,
         SnapshotFilter filter
     )
@@ -52,17 +51,20 @@ internal static class InstantTreeOptions
             Excludes = new(Values("--exclude")),
             ExcludesIgnoringCase = new(Values("--iexclude"), ignoreCase: true),
         };
-        var directory = SnapshotChoice.Parse(snapshot).Path;
-        var choices = Choosing.SelectMany(option => Values(option).Select(value => $"{option}={value}"));
-        var restore = new InstantTreeRestore(run.ForRecovery(), directory, selection);
-        return new(target, access.ForRecovery(run))
+        restore = restore with { Selection = selection };
+        var choices = Choosing
+            .SelectMany(option => Values(option).Select(value => $"{option}={value}"))
+            .Concat(restore.OwnershipByName == true ? ["--ownership-by-name"] : [])
+            .Concat(restore.ReplacesSource ? ["--replace-source"] : []);
+        return new(restore.Target, access.ForRecovery(run))
         {
             SnapshotNames = [snapshot],
             WantsLatest = SnapshotChoice.Parse(snapshot).IsLatest,
             Filter = filter,
-            Identity = string.Join('\0', ["files", directory.Trim('/'), .. choices]),
+            Use = restore.Use,
+            Identity = string.Join('\0', ["files", restore.Directory.Trim('/'), .. choices]),
             BuildAsync = restore.BuildAsync,
-            FindDifferenceAsync = (vault, found, token) => restore.FindDifferenceAsync(vault, found, target, token),
+            FindDifferenceAsync = restore.FindDifferenceAsync,
         };
 
         string[] Values(string option) =>

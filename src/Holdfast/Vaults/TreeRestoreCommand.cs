@@ -2,10 +2,12 @@ using System.CommandLine;
 using Holdfast.Cli.CommandLine;
 using Holdfast.Cli.InstantRestores;
 using Holdfast.Cli.Mounts;
+using Holdfast.Cli.Recoveries;
 using Holdfast.Cli.Roles.InstantRestores;
 using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Protection.Restores;
 using Holdfast.Vault.Snapshots;
+using Holdfast.Workers.Recoveries.InstantRestores;
 using Holdfast.Workers.Vaults;
 
 namespace Holdfast.Cli.Vaults;
@@ -52,17 +54,24 @@ internal static class TreeRestoreCommand
                 }
 
                 var (insideImage, byName) = (inside.Read(run), guards.ReadOwnership(run));
+                var choice = SnapshotChoice.Parse(run.Get(snapshot));
+                InstantTreeRestore Instant() => new(run.ForRecovery(), choice.Path, run.Get(target))
+                {
+                    OwnershipByName = byName, ReplacesSource = run.Get(guards.ReplaceSource),
+                };
                 if (role.IsSet(run))
                 {
                     var keys = await RestoreKeys.CreateAsync(run, access, instant, run.Get(target), cancellationToken);
-                    await role.DeclareAsync(run, await keys.ForSnapshotAsync(run.Get(snapshot), filter.Read(run), cancellationToken), cancellationToken);
+                    var resource = await keys.ForSnapshotAsync(
+                        run.Get(snapshot), filter.Read(run), Instant(), cancellationToken);
+                    await role.DeclareAsync(run, resource, cancellationToken);
                     return (int)ExitCode.Ok;
                 }
 
                 if (instant.IsChosen(run))
                 {
                     var request = InstantTreeOptions.Request(
-                        run, run.Get(snapshot), run.Get(target), access, filter.Read(run));
+                        run, run.Get(snapshot), Instant(), access, filter.Read(run));
                     return await InstantRestoreCommand.RunAsync(run, instant.Apply(run, request), cancellationToken);
                 }
 
@@ -80,7 +89,7 @@ internal static class TreeRestoreCommand
                     ReplacesSource = run.Get(guards.ReplaceSource),
                     DryRun = run.Get(dryRun) ? list : null, OnAction = run.Report.Verbosity > 1 ? list : null,
                 };
-                var (choice, time) = (SnapshotChoice.Parse(run.Get(snapshot)), run.Surroundings.Time);
+                var time = run.Surroundings.Time;
                 var which = await SnapshotChoiceOptions.WithClusterAsync(run, filter.Read(run), isNeeded: true, cancellationToken);
                 var restore = await SnapshotRestore.FindAsync(vault, choice, which, options, display, time, cancellationToken);
                 run.Report.Detail(run.Report.Name($"Restoring snapshot {restore.Snapshot.ShortId} of {string.Join(' ', restore.Snapshot.Paths)} to {run.Get(target)}."));

@@ -29,6 +29,11 @@ public sealed class RecoveryDeclarationTests : IDisposable
         "restore ab12:/srv --instant --foreground --target=/d/x --hydration-rate=5M --vault=/v --password-file=/d/key"
     )]
     [InlineData(
+        $"{Restore}, target: /d/x, snapshot: ab12, ownership-by-name: off, replace-source: on",
+        "restore ab12 --instant --foreground --numeric-owners --target=/d/x --replace-source --vault=/v "
+            + "--password-file=/d/key"
+    )]
+    [InlineData(
         $"{Restore}, target: /d/x, database: shop, target-time: '2026-11-21 13:05', tablespaces: {{ '7': /d/t }}",
         "database restore shop --instant --foreground --target-time=2026-11-21T13:05:00.0000000+00:00 --target=/d/x "
             + "--tablespace=7=/d/t --vault=/v --password-file=/d/key"
@@ -149,6 +154,19 @@ public sealed class RecoveryDeclarationTests : IDisposable
             one.Message.StartsWith($"there is no file {_folder.Path}", StringComparison.Ordinal)
         );
         Assert.Contains(problems, one => one.Message == "there is no bridge absent0 on node a.");
+    }
+
+    [Theory]
+    [InlineData("snapshot: ab12, ownership-by-name: no", "ownership-by-name 6")]
+    [InlineData("snapshot: ab12, replace-source: yes", "replace-source 6")]
+    [InlineData("database: shop, replace-source: yes", "")]
+    public void The_choices_for_restored_files_need_record_format_6(string keys, string expected)
+    {
+        var resource = OnOneNode($"type: instant-restore, target: /d/x, {keys}").Resources[0];
+
+        var newer = RecoveryResourceType.Of(resource)!.NewerKeysOf(resource);
+
+        Assert.Equal(expected, string.Concat(newer.Select(one => $"{one.Key} {one.Format}")));
     }
 
     [Theory]

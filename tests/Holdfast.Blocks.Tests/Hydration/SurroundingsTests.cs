@@ -59,6 +59,29 @@ public sealed class SurroundingsTests
 
     [RootFact]
     [Slow]
+    public async Task A_PostgreSQL_among_the_files_is_isolated_and_a_partial_selection_restores_nothing()
+    {
+        using var lab = await InstantLab.CreateAsync(100_000);
+        var workspace = lab.Workspace;
+        await workspace.ShellAsync(
+            """
+            mkdir -p source/pg/global source/wal/archive_status; ln -s "$PWD/source/wal" source/pg/pg_wal
+            echo 15 >source/pg/PG_VERSION; touch source/pg/global/pg_control source/pg/postgresql.auto.conf
+            $1 backup "$PWD/source"
+            """
+        );
+
+        (await workspace.HoldfastAsync([.. lab.Command, "-i", "/f0", "-i", "/typo"])).FailedWith("partial-match");
+        Assert.False(Path.Exists(lab.Target));
+        await lab.FinishAsync(await lab.StartAsync(InstantLab.Unlimited));
+
+        Assert.Equal($"{lab.Target}/wal", await workspace.ShellAsync("readlink target/pg/pg_wal"));
+        Assert.Contains("archive_mode = 'off'", await workspace.ShellAsync("cat target/pg/postgresql.auto.conf"));
+        (await workspace.HoldfastAsync(lab.Command)).Succeeded();
+    }
+
+    [RootFact]
+    [Slow]
     public async Task A_copy_that_the_unmount_removes_does_not_refuse_a_stop()
     {
         using var lab = await InstantLab.BackedUpAsync(100_000);

@@ -4,6 +4,7 @@ using Holdfast.Agent.Resources.Disks;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
+using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Recoveries;
 using Holdfast.Linux.Mounts;
 using Holdfast.Linux.Native;
@@ -17,6 +18,26 @@ internal sealed partial class InstantRestoreType()
     // What an unfinished and a finished restore leave in their target. A start accepts both.
     private const string HiddenDirectory = ".holdfast-instant";
     private const string FinishedAttribute = "trusted.holdfast.instant-restore";
+
+    private static readonly RecoveryKey Ownership = new(
+        "ownership-by-name",
+        "yes finds the owners of files by name, and no keeps their numbers. "
+            + "By default, the start fails if a number belongs to another account here."
+    )
+    {
+        Option = null,
+        SelectsData = true,
+        SinceFormat = RestoreJob.ReplaceSourceFormat,
+        Requirement = text => Booleans.Parse(text) is null ? "yes or no" : null,
+    };
+
+    private static readonly RecoveryKey ReplaceSource = RecoveryKey.Flag(
+        "replace-source",
+        "The database continues its source's backups: yes or no (the default, an isolated copy)."
+    ) with
+    {
+        SelectsData = true,
+    };
 
     private static readonly RecoveryKey[] OwnKeys =
     [
@@ -33,6 +54,8 @@ internal sealed partial class InstantRestoreType()
         {
             Requirement = text => ByteSize.TryParseRate(text, out _) ? null : "a size such as 50M",
         },
+        Ownership,
+        ReplaceSource,
     ];
 
     private static readonly RecoveryKey[] RecoveryTargets =
@@ -64,13 +87,17 @@ internal sealed partial class InstantRestoreType()
                     Shape = PropertyShape.Map,
                 },
                 RecoveryKey.Flag("pause", "Pause recovery at the target: yes or no (the default)."),
-                RecoveryKey.Flag("replace-source", "Continue the source's backups: yes or no (the default, a copy)."),
             ])
             .Select(key => key with { SelectsData = true }),
         RecoveryKey.Directory("programs", "PostgreSQL's bin directory. The default is the distribution's."),
     ];
 
     public override string StateKey => "target";
+
+    public override IEnumerable<(string Key, int Format)> NewerKeysOf(ResourceSpec resource) =>
+        ReplaceSource.IsSet(resource) && resource.Text("database") is null
+            ? base.NewerKeysOf(resource).Append((ReplaceSource.Name, RestoreJob.ReplaceSourceFormat))
+            : base.NewerKeysOf(resource);
 
     public override IEnumerable<(string Key, string Path)> MountPointsOf(ResourceSpec resource)
     {
@@ -92,6 +119,9 @@ internal sealed partial class InstantRestoreType()
                 : ["restore", resource.RequiredText("snapshot")],
             "--instant",
             "--foreground",
+            .. Booleans.Parse(resource.Text(Ownership.Name)) is { } byName
+                ? (string[])[byName ? "--ownership-by-name" : "--numeric-owners"]
+                : [],
             // With its offset, because the command would read it in each node's own zone.
             .. resource.Text("target-time") is { } time ? (string[])[$"--target-time={ParseTime(time):O}"] : [],
         ];
@@ -127,7 +157,8 @@ internal sealed partial class InstantRestoreType()
         var isDatabase = resource.Text("database") is not null;
         if (isDatabase == resource.Text("snapshot") is not null)
             yield return ("snapshot", "set either snapshot or database.");
-        foreach (var key in (isDatabase ? RecoveryKeys.Filters : DatabaseKeys).Where(key => key.IsSet(resource)))
+        RecoveryKey[] misplaced = isDatabase ? [.. RecoveryKeys.Filters, Ownership] : DatabaseKeys;
+        foreach (var key in misplaced.Where(key => key.IsSet(resource)))
             yield return (key.Name, isDatabase ? "cannot be combined with database." : "needs the key database.");
         if (RecoveryTargets.Where(key => key.IsSet(resource)).ToList() is [var first, var second, ..])
             yield return (second.Name, $"cannot be combined with {first.Name}; set only one recovery target.");

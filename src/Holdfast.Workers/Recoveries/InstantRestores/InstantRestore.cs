@@ -92,6 +92,7 @@ internal sealed class InstantRestore(RecoveryContext context, InstantRestoreRequ
                 Access = request.Access,
                 SnapshotNames = request.SnapshotNames,
                 Filter = request.Filter,
+                Use = request.Use,
                 ChooseAsync = request.ChooseAsync,
             };
             await using var session = await RecoverySession.OpenAsync(context, recovery, cancellationToken);

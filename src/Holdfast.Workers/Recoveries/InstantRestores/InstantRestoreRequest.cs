@@ -1,5 +1,6 @@
 using Holdfast.Blocks.Hydration;
 using Holdfast.Contracts.Recoveries;
+using Holdfast.Protection.Restores;
 using Holdfast.Vault.Repository;
 using Holdfast.Vault.Snapshots;
 
@@ -25,6 +26,8 @@ internal sealed record InstantRestoreRequest(string Target, IRecoveryVault Acces
     public IReadOnlyList<string> SnapshotNames { get; init; } = [];
 
     public SnapshotFilter? Filter { get; init; }
+
+    public SnapshotUse Use { get; init; } = new();
 
     /// <inheritdoc cref="RecoveryRequest.ChooseAsync"/>
     public Func<VaultRepository, CancellationToken, Task<IReadOnlyList<Snapshot>>>? ChooseAsync { get; init; }

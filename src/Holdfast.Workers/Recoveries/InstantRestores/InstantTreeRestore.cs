@@ -2,8 +2,8 @@ using Holdfast.Blocks.Hydration;
 using Holdfast.Protection.Backups;
 using Holdfast.Protection.Reporting;
 using Holdfast.Protection.Restores;
+using Holdfast.Protection.Scanning;
 using Holdfast.Protection.Volumes;
-using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Repository;
 using Holdfast.Vault.Snapshots;
 using Holdfast.Workers.Vaults;
@@ -11,17 +11,33 @@ using Holdfast.Workers.Vaults;
 namespace Holdfast.Workers.Recoveries.InstantRestores;
 
 /// <summary>The content of an instant restore of files: a directory of a snapshot.</summary>
-internal sealed class InstantTreeRestore(RecoveryContext context, string directory, RestoreSelection selection)
+internal sealed record InstantTreeRestore(RecoveryContext Context, string Directory, string Target)
 {
-    /// <summary>Finds the directory to restore, and refuses a volume image.</summary>
-    public static async Task<BlobId> FindTreeAsync(
+    public RestoreSelection Selection { get; init; } = RestoreSelection.All;
+
+    /// <inheritdoc cref="SnapshotRestoreOptions.OwnershipByName"/>
+    public bool? OwnershipByName { get; init; }
+
+    /// <inheritdoc cref="RestorePreflight.ReplacesSource"/>
+    public bool ReplacesSource { get; init; }
+
+    // The target holds nothing but the restore's own state, so only the original path needs this machine's files.
+    public SnapshotUse Use =>
+        new(Directory)
+        {
+            Selection = Selection,
+            Target = BytePaths.Absolute(Target) == BytePaths.Absolute("/" + Directory) ? Target : null,
+        };
+
+    /// <summary>Refuses what cannot be restored at once or would do harm, and returns the request to run.</summary>
+    public async Task<RestoreRequest> PrepareAsync(
         VaultRepository vault,
         Snapshot snapshot,
-        string directory,
+        bool isTargetNew,
         CancellationToken cancellationToken
     )
     {
-        if (directory.Length == 0 && await ImageSnapshot.FindAsync(vault, snapshot, cancellationToken) is not null)
+        if (Directory.Length == 0 && await ImageSnapshot.FindAsync(vault, snapshot, cancellationToken) is not null)
         {
             throw new UsageException(
                 "image-option",
@@ -30,30 +46,55 @@ internal sealed class InstantTreeRestore(RecoveryContext context, string directo
             );
         }
 
-        return await TreeRestore.FindAsync(vault, snapshot.Tree, directory, cancellationToken);
+        if (SnapshotDefects.RepairFailure(snapshot, target: null) is { } repaired)
+            throw new HoldfastException(
+                repaired.Kind,
+                repaired.Code,
+                repaired.Message,
+                "Choose another snapshot, or restore what is left of this one without --instant."
+            );
+
+        var accounts = OwnershipByName == true ? new AccountMap(snapshot.Facts) : null;
+        var request = new RestoreRequest
+        {
+            Tree = await TreeRestore.FindAsync(vault, snapshot.Tree, Directory, cancellationToken),
+            Target = Target,
+            TargetAccess = isTargetNew
+                ? await TargetAccess.FindAsync(vault, snapshot.Tree, Directory, cancellationToken, accounts)
+                : null,
+            Selection = Selection,
+            Accounts = accounts,
+        };
+        var filter = await SnapshotSelection
+            .Any(Context.Time)
+            .WithClusterAsync(Context.Locations.Agent, Context.Time, cancellationToken);
+        var preflight = new RestorePreflight(snapshot, Directory, Target)
+        {
+            HasChosenOwners = OwnershipByName is not null,
+            ReplacesSource = ReplacesSource,
+            Cluster = filter.Cluster,
+        };
+        return await preflight.RunAsync(vault, request, Context.Warn, cancellationToken);
     }
 
     // A file whose size and modification time match is not read.
     public async Task<string?> FindDifferenceAsync(
         VaultRepository vault,
         Snapshot snapshot,
-        string target,
         CancellationToken cancellationToken
     )
     {
         string? first = null;
-        var request = new RestoreRequest
+        var finished = this with { OwnershipByName = OwnershipByName ?? false };
+        var request = await finished.PrepareAsync(vault, snapshot, isTargetNew: false, cancellationToken) with
         {
-            Tree = await FindTreeAsync(vault, snapshot, directory, cancellationToken),
-            Target = target,
-            Selection = selection,
             DryRun = true,
             Overwrite = OverwriteMode.IfChanged,
             OnAction = action =>
                 first ??= action.Kind is RestoreActionKind.Create or RestoreActionKind.Update ? action.Path : null,
             OnIssue = issue => first ??= issue.Path,
         };
-        await new TreeRestore(vault, context.Time).RunAsync(request, cancellationToken);
+        await new TreeRestore(vault, Context.Time).RunAsync(request, cancellationToken);
         return first;
     }
 
@@ -61,23 +102,18 @@ internal sealed class InstantTreeRestore(RecoveryContext context, string directo
     {
         var snapshot = session.Snapshots[0];
         FileIssue? loss = null;
-        var request = new RestoreRequest
+        var request = await PrepareAsync(session.Source.Vault, snapshot, skeleton.IsTargetNew, cancellationToken) with
         {
-            Tree = await FindTreeAsync(session.Source.Vault, snapshot, directory, cancellationToken),
             Target = skeleton.Root,
-            TargetAccess = skeleton.IsTargetNew
-                ? await TargetAccess.FindAsync(session.Source.Vault, snapshot.Tree, directory, cancellationToken)
-                : null,
-            Selection = selection,
             OnIssue = issue =>
             {
                 if (issue.IsLoss)
                     loss ??= issue;
                 else
-                    context.Warn(NameText.ForPeople($"{issue.Path}: {issue.Message}"));
+                    Context.Warn(NameText.ForPeople($"{issue.Path}: {issue.Message}"));
             },
         };
-        var result = await skeleton.RestoreAsync(request, context.Time, cancellationToken);
+        var result = await skeleton.RestoreAsync(request, Context.Time, cancellationToken);
         if (loss is not null)
         {
             throw new HoldfastException(
@@ -88,6 +124,10 @@ internal sealed class InstantTreeRestore(RecoveryContext context, string directo
             );
         }
 
-        SnapshotRestore.ReportSelection(context.Warn, snapshot, request, result);
+        // As after a dry run, nothing stays of a skeleton that fails.
+        if (SnapshotRestore.ReportSelection(Context.Warn, snapshot, request with { DryRun = true }, result) is { } lack)
+            throw lack;
+        if (request.Accounts is { } accounts && AccountMap.DescribeUnmapped([accounts]) is { } unmapped)
+            Context.Warn(unmapped);
     }
 }

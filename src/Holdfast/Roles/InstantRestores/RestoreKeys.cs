@@ -81,6 +81,7 @@ internal sealed class RestoreKeys
     public async Task<RoleRestore> ForSnapshotAsync(
         string snapshot,
         SnapshotFilter filter,
+        InstantTreeRestore restore,
         CancellationToken cancellationToken
     )
     {
@@ -90,11 +91,13 @@ internal sealed class RestoreKeys
         {
             SnapshotNames = [snapshot],
             Filter = filter,
+            Use = restore.Use,
         };
         var chosen = (await RecoverySnapshots.ChooseAsync(_run.ForRecovery(), vault, request, cancellationToken))[0];
-        var directory = SnapshotChoice.Parse(snapshot).Path;
-        await InstantTreeRestore.FindTreeAsync(vault, chosen, directory, cancellationToken);
-        Set("snapshot", directory.Length > 0 ? $"{chosen.Id}:{directory}" : chosen.Id);
+        await restore.PrepareAsync(vault, chosen, isTargetNew: true, cancellationToken);
+        Set("snapshot", restore.Directory.Length > 0 ? $"{chosen.Id}:{restore.Directory}" : chosen.Id);
+        Set("ownership-by-name", restore.OwnershipByName is { } byName ? (byName ? "on" : "off") : null);
+        Set("replace-source", restore.ReplacesSource ? "on" : null);
         return ToRestore();
     }
 }

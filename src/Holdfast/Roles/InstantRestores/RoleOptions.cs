@@ -33,7 +33,6 @@ internal sealed class RoleOptions
         "--no-lock",
         "--delete",
         "--no-sparse",
-        "--ownership-by-name",
         "--inside",
     ];
 

@@ -40,10 +40,10 @@ export function MethodFields({ backup, draft, set }: FieldsProps) {
     <details>
       <summary>Owners and databases</summary>
       <Stack my="xs" maw={560}>
-        {backup.kind !== 'image' && <NativeSelect label="Ownership by name" data={owners} {...text('owners')} />}
+        {backup.kind !== 'image' && <NativeSelect label="Owners" data={owners} {...text('owners')} />}
         <Checkbox
-          label="A PostgreSQL among the files replaces its source"
-          description="It keeps its links and archive settings. Otherwise, one at another path is an isolated copy."
+          label="A replacement for the source"
+          description="A PostgreSQL among the files keeps its links and archiving. Otherwise, it is an isolated copy."
           {...flag('replaceSource')}
         />
       </Stack>
@@ -70,6 +70,7 @@ export function MethodFields({ backup, draft, set }: FieldsProps) {
           onChange={(directory) => set({ directory })}
         />
       )}
+      {method === 'instantRestore' && !backup.database && fileOptions}
       {method === 'mount' && backup.kind === 'image' && (
         <Checkbox label="Show the files inside the image" {...flag('inside')} />
       )}

@@ -6,6 +6,8 @@ export const restoreLabels = labelsFrom({
   timeline: 'Timeline',
   base: 'When',
   'replace-source': 'A replacement for the source',
+  'ownership-by-name': 'Find the accounts by name',
+  'numeric-owners': 'Always keep the numbers',
   'until-snapshot': 'Follow the earlier server',
   'luks-key-file': 'LUKS key file on the node',
   'image-format': 'Image format',

@@ -184,7 +184,8 @@ async function planExport({ store: vault, snapshot }: Backup, draft: Draft): Pro
 }
 
 async function planRecovery(kind: RecoveryKind, { store: vault, snapshot }: Backup, draft: Draft): Promise<Plan> {
-  const body = startRequest(kind, { vault, snapshot }, draft);
+  const choices = kind === 'instantRestore' ? fileChoices(draft) : {};
+  const body = { ...startRequest(kind, { vault, snapshot }, draft), ...choices };
   const { node } = draft;
   const overlay = `Changes go to an overlay in ${body.stateDirectory ?? 'a new state directory'}, never to the backup.`;
   const summaries = {
