@@ -5,6 +5,7 @@ using Holdfast.Fleet.Machines;
 using Holdfast.Fleet.Offsite;
 using Holdfast.Fleet.Recovery;
 using Holdfast.Fleet.Trust;
+using Holdfast.Hosting;
 
 namespace Holdfast.Fleet;
 
@@ -16,6 +17,7 @@ internal sealed class FleetServices : IDisposable
         Options = options;
         Recovery = new(options.DataDirectory);
         Recovery.RequireRestored();
+        ClockGaps = new(options.DataDirectory, options.Time);
         Keys = new(options.DataDirectory, secrets, StartupWarnings);
         Authority = new(options, Secret, StartupWarnings);
         Machines = new(options.DataDirectory, options.Time, StartupWarnings);
@@ -40,6 +42,8 @@ internal sealed class FleetServices : IDisposable
 
     /// <summary>Gets the last copy of the server's records to each off-site location since the start.</summary>
     public ConcurrentDictionary<string, RecordsCopyState> RecordsCopies { get; } = [];
+
+    public ClockGapTracker ClockGaps { get; }
 
     public MasterKeyStore Keys { get; }
 

@@ -100,6 +100,33 @@ public sealed class ForgetSafetyTests : IAsyncLifetime
         Assert.Equal(before, Files(""));
     }
 
+    [Fact]
+    public async Task The_trash_is_emptied_early_after_a_preview_that_changes_nothing()
+    {
+        await RunAsync(0, "vault forget --keep-last 1 --delay 7d --prune");
+        var (before, packs) = (Files(""), Files("data"));
+
+        var preview = await RunAsync(0, "vault empty-trash --dry-run");
+        Assert.Contains("would delete 1 snapshot", preview.Out, StringComparison.Ordinal);
+        Assert.Equal(before, Files(""));
+        await RunAsync(0, "vault empty-trash --max-unused 0");
+
+        Assert.Single(Files("snapshots"));
+        Assert.NotEmpty(packs.Except(Files("data")));
+        await RunAsync(0, "vault check --read-data");
+    }
+
+    [Fact]
+    public async Task Latest_is_not_forgotten_if_it_is_not_the_newest()
+    {
+        await RunAsync(0, $"backup {_scratch["data/file"]} --time 2099-01-01");
+        var before = Files("");
+
+        await RunAsync(4, "vault forget latest");
+
+        Assert.Equal(before, Files(""));
+    }
+
     private string[] Files(string directory) =>
         [
             .. new DirectoryInfo(_scratch[$"vault/{directory}"])

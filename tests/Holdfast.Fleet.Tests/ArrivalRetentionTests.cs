@@ -32,7 +32,23 @@ public sealed class ArrivalRetentionTests
 
     [Fact]
     public void A_span_ends_at_the_newest_arrival() =>
-        Assert.Equal([4, 5], Kept(FleetServerTest.Job("every 1d", ("within", "2d")), 100, At(0), At(4), At(5)));
+        Assert.Equal([3.5, 4, 5], Kept(Within("2d"), 100, At(2), At(2.5), At(3.5), At(4), At(5)));
+
+    [Fact]
+    public void A_span_counts_a_long_gap_as_one_day() =>
+        Assert.Equal([1, 2, 730], Kept(Within("2d12h"), 800, At(0), At(1), At(2), At(730)));
+
+    [Theory]
+    [InlineData(null, 6.9, false)]
+    [InlineData(null, 7, true)]
+    [InlineData("0s", 0.5, true)]
+    [InlineData("6h", 0.7, false)]
+    public void The_undo_period_counts_from_expiry(string? delay, double today, bool isDue)
+    {
+        var job = ScheduledJob.Read(Daily with { Retention = Daily.Retention with { Delay = delay } });
+
+        Assert.Equal(isDue, ArrivalRetention.IsDue(At(-100), [job], Start.AddDays(0.5), Start.AddDays(today)));
+    }
 
     [Fact]
     public void A_snapshot_whose_job_is_gone_is_unmanaged()
@@ -75,12 +91,14 @@ public sealed class ArrivalRetentionTests
     [Fact]
     public void A_database_keeps_the_base_backup_before_its_window_and_the_WAL_since()
     {
-        var files = FleetServerTest.Job("every 1d", ("within", "10d"));
+        var files = FleetServerTest.Job("every 7d", ("within", "10d"));
         Arrival[] arrivals = [At(0), At(7), At(8) with { Run = null, State = null }, At(14), At(21)];
 
         Assert.Equal([7, 8, 14, 21], Kept(files with { Kind = "database" }, 100, arrivals));
         Assert.Equal([14, 21], Kept(files, 100, At(0), At(7), At(14), At(21)));
     }
+
+    private static FleetJob Within(string span) => FleetServerTest.Job("every 1d", ("within", span));
 
     private static Arrival At(double day) =>
         new($"{day}", Start.AddDays(day), new("run", "files", Start.AddDays(day), false), FleetRunState.Completed);

@@ -50,7 +50,7 @@ public abstract class FleetServerTest : IAsyncLifetime
             ["/srv"],
             [],
             new Dictionary<string, PropertyValue> { ["schedule"] = PropertyValue.Of(schedule) },
-            new() { Keep = keep.ToImmutableSortedDictionary(rule => rule.Rule, rule => rule.Value) },
+            new() { Keep = keep.ToImmutableSortedDictionary(rule => rule.Rule, rule => rule.Value), Delay = "0s" },
             RpoSeconds: 86_400
         );
 

@@ -47,6 +47,34 @@ public sealed class MaintenanceTests : FleetServerTest
     }
 
     [Fact]
+    public async Task An_expired_snapshot_stays_for_its_undo_period_and_a_day_after_a_gap_in_the_clock()
+    {
+        var job = Job("every 1d", ("daily", "1"));
+        await PutJobsAsync(job with { Retention = job.Retention with { Delay = null } });
+        var machine = await EnrollAsync();
+        var old = await machine.BackUpAsync("old");
+        Advance(days: 1);
+        var newest = await machine.BackUpAsync("new");
+
+        await PruneAsync();
+        await RequestPruneAsync(afterDays: 2);
+        Assert.Equal([newest, old], await SnapshotsAsync());
+
+        await RequestPruneAsync(afterDays: 30);
+        Assert.Equal([newest, old], await SnapshotsAsync());
+
+        await RequestPruneAsync(afterDays: 1);
+        Assert.Equal([newest], await SnapshotsAsync());
+
+        async Task RequestPruneAsync(int afterDays)
+        {
+            Advance(afterDays);
+            await Admin.CallAsync(FleetApi.Prune.At("pc"), default);
+            await Server.Maintenance.PruneAsync(default);
+        }
+    }
+
+    [Fact]
     public async Task A_revoked_machine_keeps_all_its_snapshots()
     {
         await PutJobsAsync(Job("every 1d", ("daily", "1")));

@@ -41,6 +41,7 @@ internal sealed class HealthFeature(
                 node.Journal
             ).RunAsync
         );
+        loops.Add("clock record", node.Time.RecordAsync);
         loops.Add("unreadable record check", new RecordWatch(node.Feed, node.Journal).RunAsync);
         if (node.Local.Identity.Client)
             return;

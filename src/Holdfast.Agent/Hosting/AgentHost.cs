@@ -44,7 +44,7 @@ public sealed class AgentHost : IAsyncDisposable
     private readonly SemaphoreSlim _membership = new(1, 1);
     private readonly TaskCompletionSource<NodeRuntime> _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _listening = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly ClusterClock _time = new(TimeProvider.System, NodeClock.Instance);
+    private readonly ClusterClock _time;
 
     private ILeash? _control;
     private CancellationTokenSource? _ending;
@@ -52,6 +52,7 @@ public sealed class AgentHost : IAsyncDisposable
     private AgentHost(AgentOptions options, ILoggerFactory loggers)
     {
         (_options, _loggers) = (options, loggers);
+        _time = new(TimeProvider.System, NodeClock.Instance, new(options.StateDirectory, TimeProvider.System));
         _logs = new LogKeeper(Path.Combine(_options.StateDirectory, "log"), _time, _loggers.CreateLogger<LogKeeper>());
         Journal = new EventJournal(Path.Combine(options.StateDirectory, "events.jsonl"), NodeClock.Instance, _time, loggers.CreateLogger<EventJournal>());
     }

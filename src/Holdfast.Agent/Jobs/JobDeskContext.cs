@@ -19,6 +19,9 @@ internal sealed record JobDeskContext(JobRegistry Jobs, ClusterFeed Feed, ILeash
     /// <summary>Gets what says why this machine's clock cannot be trusted; it returns null when it can.</summary>
     public Func<string?> ClockDoubt { get; init; } = () => null;
 
+    /// <inheritdoc cref="Contracts.Helpers.Jobs.WorkerAssignment.KeepsTrash"/>
+    public Func<bool> KeepsTrash { get; init; } = () => false;
+
     /// <summary>Gets what reserves a role's disks for a backup's freeze; null where nothing can be frozen.</summary>
     public Func<RoleName, CancellationToken, Task<BackupFreeze>>? BeginFreeze { get; init; }
 }

@@ -34,6 +34,7 @@ internal sealed partial class JobLoop
         Predecessors = _desk.Feed.Current?.View.Settings?.Predecessors,
         Forks = _desk.Feed.Current?.View.Settings?.Forks,
         PrunedBy = _desk.Feed.Current is { } now ? PruneDelegation.FindLaterJob(now.View, Job, row) : null,
+        KeepsTrash = _desk.KeepsTrash(),
         DataIds = _desk.Feed.Current is { } present ? CurrentData.IdsOf(present.View) : null,
         HasBackupJob = _desk.Feed.Current is { View.Roles: var roles }
             && PruneScope.HasBackupJob(resource, roles.Values.Select(role => role.Value)),

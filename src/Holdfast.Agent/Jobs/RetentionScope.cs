@@ -20,6 +20,7 @@ internal static class RetentionScope
     public static IReadOnlyList<RetentionClaim>? ClaimsFor(ClusterView view, RoleName name, ResourceSpec job) =>
         JobKinds.OptionsOf(name.Value, job) switch
         {
+            PruneJob prune when job.Text("remove-after") is not null => PoliciesIn(view, prune.Vault.Location).Claims,
             PruneJob prune => Affecting(prune.Host, ClaimsIn(view, prune.Vault.Location)),
             CopyJob { Host: { } host } copy => Affecting(host, ClaimsIn(view, copy.Vault.Location)),
             DatabaseJob { Settings.Type: not "log" } backup => ClaimsIn(view, backup.Vault.Location)
@@ -64,6 +65,16 @@ internal static class RetentionScope
         };
     }
 
+    /// <summary>Returns what the policies keep in a vault, for rules that a user gives.</summary>
+    public static PolicyClaims PoliciesIn(ClusterView view, string vault)
+    {
+        // The user may know a policy's vault by another location, such as the directory of its server.
+        var claims = ClaimsIn(view, vault);
+        if (claims.TrueForAll(claim => claim.Policy is null))
+            claims = ClaimsIn(view, _ => true);
+        return new(claims, view.Settings?.Id, view.Settings?.Predecessors, view.Settings?.Forks);
+    }
+
     // An adopted history has another host, so any claim may keep its points.
     private static List<RetentionClaim> Affecting(string? host, List<RetentionClaim> claims) =>
         host is null || claims.Exists(claim => claim.Host == host && claim.Adopted.Count > 0)
@@ -74,8 +85,12 @@ internal static class RetentionScope
     {
         var location = DataRecords.WithoutLogin(vault);
         var aliases = JobVaultRules.AliasesOf(view, location).Append(location).Select(Normalize).ToHashSet();
-        var roles = view.Roles.Values.Select(role => role.Value);
-        return RetentionClaims.Of(roles, other => aliases.Contains(Normalize(other))).ConvertAll(WithLedgers);
+        return ClaimsIn(view, other => aliases.Contains(Normalize(other)));
+    }
+
+    private static List<RetentionClaim> ClaimsIn(ClusterView view, Predicate<string> isVault)
+    {
+        return RetentionClaims.Of(view.Roles.Values.Select(role => role.Value), isVault).ConvertAll(WithLedgers);
 
         RetentionClaim WithLedgers(RetentionClaim claim) =>
             claim.PruneJob is { } prune

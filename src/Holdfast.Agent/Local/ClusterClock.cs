@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Holdfast.Cluster.Leases;
 using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
+using Holdfast.Hosting;
 
 namespace Holdfast.Agent.Local;
 
@@ -11,7 +12,8 @@ namespace Holdfast.Agent.Local;
 /// </summary>
 /// <param name="system">The system's clocks.</param>
 /// <param name="clock">A clock that is never stepped.</param>
-internal sealed class ClusterClock(TimeProvider system, INodeClock clock) : TimeProvider
+/// <param name="gaps">Remembers the time across restarts.</param>
+internal sealed class ClusterClock(TimeProvider system, INodeClock clock, ClockGapTracker? gaps = null) : TimeProvider
 {
     private static readonly TimeSpan SampleLifetime = TimeSpan.FromMinutes(1);
 
@@ -33,6 +35,13 @@ internal sealed class ClusterClock(TimeProvider system, INodeClock clock) : Time
             ? "had its clock set forward by over an hour within the last day"
             : null;
 
+    /// <summary>Gets that this node has just returned from a long shutdown, or started with a wrong clock.</summary>
+    public string? Gap =>
+        gaps?.IsRecent == true ? "was down for over a day, or its clock is ahead, so it keeps the trash for a day" : null;
+
+    /// <summary>Gets what an administrator should know of this clock. Other nodes can confirm it after a gap.</summary>
+    public string? Problem => Skew ?? (Read().Peers.Count == 0 ? Step ?? Gap : null);
+
     public override TimeZoneInfo LocalTimeZone => system.LocalTimeZone;
 
     public override long TimestampFrequency => system.TimestampFrequency;
@@ -46,6 +55,14 @@ internal sealed class ClusterClock(TimeProvider system, INodeClock clock) : Time
         Read() is var (own, peers) && peers.TryGetValue(peer, out var time)
             ? ClockVote.DescribeSkew(time, [own, .. peers.Values])
             : null;
+
+    /// <summary>Keeps the time on disk, for the next start.</summary>
+    public async Task RecordAsync(CancellationToken stop)
+    {
+        using var timer = new PeriodicTimer(SampleLifetime, system);
+        do gaps?.Save();
+        while (await timer.WaitForNextTickAsync(stop));
+    }
 
     public override DateTimeOffset GetUtcNow()
     {

@@ -165,7 +165,10 @@ internal sealed class NodeLook(
     private Task<byte[]> PreviewWorkAsync(WorkPreviewRequest request) =>
         request.Work.Kind switch
         {
-            VaultWorkKind.Forget => CallAsync(PreviewHelpers.PreviewForget, request),
+            VaultWorkKind.Forget => CallAsync(
+                PreviewHelpers.PreviewForget,
+                request with { Policies = RetentionScope.PoliciesIn(view(), Vault.Location) }
+            ),
             VaultWorkKind.Prune => CallAsync(PreviewHelpers.PreviewPrune, request),
             VaultWorkKind.Seed => CallAsync(PreviewHelpers.PreviewSeed, request),
             VaultWorkKind.Copy => throw Invalid("work: a copy has no preview."),

@@ -10,6 +10,7 @@ using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Naming;
 using Holdfast.Configuration;
 using Holdfast.Contracts.Nodes;
+using Holdfast.Contracts.Policies;
 using Holdfast.Leash.Protocol;
 using Holdfast.Store.Registry;
 using Microsoft.AspNetCore.Http;
@@ -53,6 +54,7 @@ internal sealed class JobFeature : IAgentFeature
             )
             {
                 ClockDoubt = () => node.Time.Doubt,
+                KeepsTrash = () => node.Time.Gap is not null,
                 BeginFreeze = beginFreeze,
             }
         );
@@ -80,6 +82,12 @@ internal sealed class JobFeature : IAgentFeature
         routes.Map(JobApi.List, http => _failures.AddAsync(jobs.List(), http));
         routes.Map(JobApi.Get, async http =>
             await _failures.AddAsync(await jobs.ShowAsync(Job(http), Caller.Of(http), http.RequestAborted), http)
+        );
+        routes.Map(RetentionApi.GetClaims, http =>
+            RetentionScope.PoliciesIn(_operations.Situation().View, http.Query("vault") ?? "") with
+            {
+                KeepsTrash = (time.Doubt ?? time.Gap) is not null,
+            }
         );
         routes.Map(JobApi.GetCalendar, http => jobs.Calendar(Job(http), Time(http, "from"), Time(http, "to")));
         routes.Map(JobApi.Run, http =>

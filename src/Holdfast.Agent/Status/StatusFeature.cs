@@ -96,7 +96,7 @@ internal sealed class StatusFeature(
             new(InstalledBuild.Own, node.Name.Value, node.Local.Identity.ClusterName, state, reason)
             {
                 Time = node.Time.GetUtcNow(),
-                ClockDoubt = node.Time.Doubt,
+                ClockDoubt = node.Time.Doubt ?? node.Time.Gap,
                 Listen = node.Options.Listen,
                 HomeDirectory = Environment.IsPrivilegedProcess ? null : FindHomeDirectory(),
             };

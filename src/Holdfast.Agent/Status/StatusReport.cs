@@ -177,7 +177,7 @@ internal sealed partial class StatusReport(
             yield return problem.Sentence;
         foreach (var result in view.PingResultsOf(node).Where(result => !result.Unreached.IsEmpty))
             yield return result.Describe();
-        if ((node == local.Name ? clock.Skew : clock.SkewOf(node)) is { } skew)
+        if ((node == local.Name ? clock.Problem : clock.SkewOf(node)) is { } skew)
             yield return skew;
     }
 

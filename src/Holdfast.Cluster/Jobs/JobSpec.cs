@@ -51,6 +51,27 @@ public sealed record JobSpec
     /// <summary>The first time after <paramref name="handled"/> at which a run is due.</summary>
     public DateTimeOffset? NextDue(DateTimeOffset handled, DateTimeOffset? lastEnded, CalendarBook calendars) => Schedule.Next(handled, lastEnded, Days, Zone, calendars);
 
+    /// <summary>Returns the longest time between two scheduled runs; null if that is not known.</summary>
+    public TimeSpan? LongestPause()
+    {
+        if (Schedule is not JobSchedule.Cron)
+            return (Schedule as JobSchedule.Every)?.Interval;
+
+        // A year that begins on a Monday: the result does not depend on when somebody asks.
+        var start = new DateTimeOffset(2024, 1, 1, 0, 0, 0, TimeSpan.Zero);
+        var (longest, last) = ((TimeSpan?)null, NextDue(start, null, CalendarBook.Empty));
+
+        // Four runs or two months hold the longest pause, and a thousand runs are enough of a frequent schedule.
+        for (var count = 0; count < 1000 && last is { } from && (count < 4 || from < start.AddDays(62)); count++)
+        {
+            last = NextDue(from, null, CalendarBook.Empty);
+            if (longest is null || last - from > longest)
+                longest = last - from;
+        }
+
+        return longest;
+    }
+
     /// <summary>By how much the run that is due then is put off: less than <see cref="Jitter"/>, whole seconds, and the same whoever asks.</summary>
     public TimeSpan PutOff(DateTimeOffset due)
     {

@@ -104,7 +104,8 @@ public static class RoleEffects
         if (change.Action != "create")
         {
             // A change also reaches a run that was approved and is still queued.
-            var changesRules = Changes("keep") || Changes("delay") || Changes("group-by");
+            var changesRules = Changes("keep") || Changes("delay") || Changes("group-by")
+                || PruneJob.OverrideKeys.Any(key => Changes(key));
             return (resource.Text("run") == "prune" && changesRules) || Changes(Policies.PolicyJobKeys.Adopted)
                 ? impact with
                 {
@@ -150,7 +151,9 @@ public static class RoleEffects
                 + (job.Overwrite ? ", overwriting it" : ""),
             RecoverJob job => $"run 'recover {job.Scenario}' from {job.Vault.Location} with plan {job.Fingerprint}",
             PruneJob job => $"forget snapshots in {job.Vault.Location}, keeping "
-                + string.Join(", ", job.Keep.Select(rule => $"{rule.Key} {rule.Value}")),
+                + string.Join(", ", job.Keep.Select(rule => $"{rule.Key} {rule.Value}"))
+                + (job.IgnorePolicies ? ", even if a policy keeps them" : "")
+                + (job.EmptyTrash ? ", and empty its trash" : ""),
             RepairJob job => $"repair the {job.Part.ToString().ToLowerInvariant()} of {job.Vault.Location}",
             CommandJob job => $"run {string.Join(' ', job.Command)}",
             _ => null,

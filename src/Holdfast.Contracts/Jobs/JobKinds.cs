@@ -79,6 +79,8 @@ public static class JobKinds
                 RecordFormat.RequireKey(key, Cluster.Settings.RecoveryFork.SinceFormat, format, $"Job {role.Name}");
             if (OptionsOf(role.Name.Value, job) is RestoreJob { ReplaceSource: true })
                 RecordFormat.RequireKey("replace-source", RestoreJob.ReplaceSourceFormat, format, $"Job {role.Name}");
+            foreach (var key in PruneJob.OverrideKeys.Where(job.Properties.ContainsKey))
+                RecordFormat.RequireKey(key, PruneJob.OverrideFormat, format, $"Job {role.Name}");
             if (job.Properties.ContainsKey(BackupJob.MachineKey))
                 RecordFormat.RequireKey(BackupJob.MachineKey, 2, format, $"Job {role.Name}");
             foreach (var key in ImageKeys.Names.Where(job.Properties.ContainsKey))

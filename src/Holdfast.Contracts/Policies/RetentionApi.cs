@@ -7,6 +7,13 @@ namespace Holdfast.Contracts.Policies;
 public static class RetentionApi
 {
     private static readonly ApiGroup Group = new(ApiArea.Policies, ApiServers.Rest);
+    private static readonly ApiGroup Node = new(ApiArea.Jobs, ApiServers.Node);
+
+    public static Contract<PolicyClaims> GetClaims =>
+        new(Node, "/retention-claims", "Returns what the policies keep in a vault.")
+        {
+            Query = [("vault", "The vault's location.")],
+        };
 
     public static Contract<UnmanagedList> ListUnmanaged =>
         new(Group, "/unmanaged-snapshots", "Lists the snapshots that no retention rule applies to.", Inspects)

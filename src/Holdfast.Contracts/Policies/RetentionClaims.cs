@@ -1,5 +1,6 @@
 using System.Globalization;
 using Holdfast.Cluster.Roles;
+using Holdfast.Configuration.Jobs;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Model.Items;
 using Holdfast.Model.Retention;
@@ -33,6 +34,9 @@ public static class RetentionClaims
         var backups = here.Where(job => job is { Policy: not null, IsLog: false, Host: not null })
             .ToDictionary(job => job.Role.Name.Value + PolicyJobKeys.PruneSuffix);
 
+        var sources = all.Where(job => job.IsBackup).ToLookup(job => (job.Policy, job.Item));
+        Dictionary<(string?, string?), TimeSpan> pauses = [];
+
         List<RetentionClaim> claims = [];
         foreach (var job in here.Where(job => job.Key("remove-after") is null))
         {
@@ -48,6 +52,8 @@ public static class RetentionClaims
                 {
                     PruneJob = job.Role.Name.Value,
                     Keep = prune.Keep,
+                    Interval = prune.Keep.Keys.Any(IsSpan) ? IntervalOf(job, prune) : null,
+                    Delay = Durations.TryParse(prune.Delay ?? "0s", out var delay) ? delay : null,
                     IsPaused = isStopped,
                     KeepsAllLog = claim.HasLogs && prune.Keep.Count > 1 && job.Key(PolicyJobKeys.Digest) is null,
                 }
@@ -55,6 +61,22 @@ public static class RetentionClaims
         }
 
         return [.. claims, .. backups.Values.Select(backup => ClaimOf(backup, backup.Host!, backup))];
+
+        // A declared job that only maintains the vault of other machines does not know their schedules.
+        TimeSpan? IntervalOf(Job job, PruneJob prune) =>
+            job.Policy is not null
+                ? sources[(job.Policy, job.Item)].Select(PauseOf).DefaultIfEmpty().Max()
+                : here.Where(one => one.IsBackup && (prune.Host is null || one.Host == prune.Host))
+                    .Max(one => (TimeSpan?)PauseOf(one));
+
+        // The hundreds of jobs of a policy share one schedule.
+        TimeSpan PauseOf(Job job)
+        {
+            var key = (job.Policy ?? job.Role.Name.Value, job.Key("schedule")?.Text);
+            return pauses.TryGetValue(key, out var known)
+                ? known
+                : pauses[key] = JobReading.Find(job.Role)?.Job.LongestPause() ?? TimeSpan.Zero;
+        }
 
         RetentionClaim ClaimOf(Job job, string host, Job? backup) =>
             new(job.Policy, host)
@@ -74,6 +96,8 @@ public static class RetentionClaims
     /// <summary>The value of an entry of a job's <c>adopted</c> key.</summary>
     public static string FormatTime(DateTimeOffset until) => $"{until.UtcDateTime:O}";
 
+    private static bool IsSpan(string rule) => rule.StartsWith("within", StringComparison.Ordinal);
+
     // A time that cannot be read adopts nothing.
     private static DateTimeOffset ParseTime(string text) =>
         DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
@@ -89,6 +113,8 @@ public static class RetentionClaims
         public string? Host => Options is CopyJob copy ? copy.Host : Options.SnapshotHost();
 
         public bool IsLog => Options is DatabaseJob { Settings.Type: "log" };
+
+        public bool IsBackup => Options is not CopyJob && !IsLog && Host is not null;
 
         public PropertyValue? Key(string name) => Resource.Properties.GetValueOrDefault(name);
     }

@@ -1,3 +1,4 @@
+using Holdfast.Cluster.Settings;
 using Holdfast.Model.Retention;
 
 namespace Holdfast.Contracts.Policies;
@@ -36,7 +37,20 @@ public sealed record RetentionReport(
 )
 {
     public const int MaxListed = 1000;
+
+    /// <summary>Gets how long what expires can be recovered; the shortest period if several apply.</summary>
+    public double? UndoSeconds { get; init; }
 }
+
+/// <summary>What a cluster's policies keep in a vault. Other rules spare it.</summary>
+/// <param name="KeepsTrash">Whether the node's clock may be wrong, so that no deadline in the trash counts.</param>
+public sealed record PolicyClaims(
+    IReadOnlyList<RetentionClaim> Claims,
+    string? Cluster,
+    IReadOnlyList<ClusterPredecessor>? Predecessors,
+    IReadOnlyList<RecoveryFork>? Forks,
+    bool KeepsTrash = false
+);
 
 public sealed record ExpiringSnapshot(string Id, DateTimeOffset Time, string Host);
 

@@ -139,6 +139,15 @@ public static class VaultApi
             "Applies retention rules to a vault and prunes it. Supports a dry run."
         );
 
+    public static Contract<PruneAsked, VaultWorkAnswer> EmptyTrash =>
+        new(
+            Group,
+            "POST /vaults/{name}/empty-trash",
+            Deletes,
+            [SnapshotForget, VaultPrune],
+            "Deletes the snapshots in a vault's trash before their deadline, and prunes it. Supports a dry run."
+        );
+
     public static Contract<CopyAsked, VaultWorkAnswer> Copy =>
         new(
             Group,

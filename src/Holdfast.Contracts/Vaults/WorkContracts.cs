@@ -31,7 +31,7 @@ public sealed record VerifyRequest(string Snapshot, string Scratch, string? Node
 /// <param name="Node">Where; null for the vault's own, or any that is up.</param>
 public sealed record CheckAsked(string? Read = null, string? Node = null);
 
-/// <summary>POST /api/v1/vaults/{name}/prune</summary>
+/// <summary>POST /api/v1/vaults/{name}/prune and /empty-trash</summary>
 /// <param name="MaxUnused">How much unused data may stay: 5% (the default), 200M or unlimited.</param>
 /// <param name="Node">Where; null for the vault's own, or any that is up.</param>
 /// <param name="DryRun">Only says what would be done.</param>
@@ -44,7 +44,11 @@ public sealed record PruneAsked(string? MaxUnused = null, string? Node = null, b
 /// <param name="Delay">How long they can be brought back, such as 30d; 0s for not at all, 7d by default.</param>
 /// <param name="Node">Where; null for the vault's own, or any that is up.</param>
 /// <param name="DryRun">Only says what would be done.</param>
-public sealed record ForgetAsked(IReadOnlyDictionary<string, string> Keep, string? GroupBy = null, string? Host = null, string? Delay = null, string? Node = null, bool DryRun = false);
+public sealed record ForgetAsked(IReadOnlyDictionary<string, string> Keep, string? GroupBy = null, string? Host = null, string? Delay = null, string? Node = null, bool DryRun = false)
+{
+    /// <summary>Gets whether the rules also remove snapshots that a policy keeps.</summary>
+    public bool IgnorePolicies { get; init; }
+}
 
 /// <summary>POST /api/v1/vaults/{name}/copy</summary>
 /// <param name="From">The vault that is copied from, by its name.</param>

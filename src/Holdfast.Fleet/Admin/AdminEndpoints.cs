@@ -66,7 +66,7 @@ internal sealed class AdminEndpoints(IEndpointRouteBuilder app, FleetServices fl
         MapAsync(FleetApi.ListSnapshots, http =>
             _browser.ListSnapshotsAsync(
                 MachineOf(http),
-                VaultPruning.Expired(fleet, MachineOf(http)),
+                [.. VaultPruning.Expired(fleet, MachineOf(http)).Select(arrival => arrival.Id)],
                 fleet.Jobs.For(MachineOf(http)),
                 http.RequestAborted
             )

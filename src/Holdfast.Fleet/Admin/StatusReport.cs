@@ -54,7 +54,7 @@ internal sealed class StatusReport(FleetServices fleet)
                 KeptBySuspicion = SuspectArrivals.IsOpen(machine.Record)
                     ? VaultPruning
                         .Expired(fleet, machine, SuspectArrivals.Accepted(machine.Record))
-                        .Except(VaultPruning.Expired(fleet, machine))
+                        .ExceptBy(VaultPruning.Expired(fleet, machine).Select(one => one.Id), one => one.Id)
                         .Count()
                     : null,
             };

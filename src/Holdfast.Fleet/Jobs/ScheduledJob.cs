@@ -17,7 +17,7 @@ namespace Holdfast.Fleet.Jobs;
 
 /// <summary>A validated <see cref="FleetJob"/>.</summary>
 /// <param name="Lines">The keys of the machine protocol that are the same for every run.</param>
-/// <param name="Delay">How long the policy wants a snapshot kept at least.</param>
+/// <param name="Delay">How long a snapshot stays after it has expired.</param>
 internal sealed record ScheduledJob(
     FleetJob Job,
     JobSpec Backup,
@@ -35,6 +35,9 @@ internal sealed record ScheduledJob(
     public static JobSpec DefaultMaintenance { get; } = ReadSchedule(Weekly, null);
 
     public string Name => Job.Name;
+
+    /// <inheritdoc cref="KeepRules.Interval"/>
+    public TimeSpan Interval { get; } = Backup.LongestPause() ?? TimeSpan.Zero;
 
     /// <summary>Gets the off-site vaults that have rules of their own, by location.</summary>
     public IReadOnlyDictionary<string, OffsiteRules> Offsite { get; init; } = new Dictionary<string, OffsiteRules>();
@@ -98,9 +101,9 @@ internal sealed record ScheduledJob(
         retention.Keep.IsEmpty ? new() : KeepText.Read(retention.Keep);
 
     private static TimeSpan DelayOf(PolicyRetention retention) =>
-        retention.Delay is not { } text ? TimeSpan.Zero
-        : Durations.TryParse(text, out var delay) ? delay
-        : throw FleetErrors.Invalid($"retention.delay: {Durations.Complaint(text)}");
+        Durations.TryParse(retention.Delay ?? UndoPeriod.Default, out var delay)
+            ? delay
+            : throw FleetErrors.Invalid($"retention.delay: {Durations.Complaint(retention.Delay!)}");
 
     private static OffsiteRules ReadRules(FleetCopyRules copy)
     {

@@ -30,8 +30,7 @@ internal static class ArrivalRetention
             var kept = judges.SelectMany(job => Kept([.. group], job)).ToHashSet();
             if (record?.Jobs.GetValueOrDefault(group.Key ?? "")?.Suspicion is { Since: var since })
                 kept.UnionWith(judges.SelectMany(job => Kept([.. group.Where(one => one.Time <= since)], job)));
-            var period = judges.Select(job => job.Delay).Append(minimum).Max();
-            expired.AddRange(group.Where(arrival => now - arrival.Time > period && !kept.Contains(arrival)));
+            expired.AddRange(group.Where(arrival => now - arrival.Time > minimum && !kept.Contains(arrival)));
         }
 
         // Archived WAL arrives without a report, and every remaining base backup may need what followed its start.
@@ -42,6 +41,12 @@ internal static class ArrivalRetention
             .Min(arrival => arrival.Run?.Started);
         return expired.FindAll(arrival => !(arrival.State is null && arrival.Time >= oldestBase));
     }
+
+    /// <summary>Whether the undo period of an expired snapshot is over.</summary>
+    /// <param name="since">When a prune first found it expired.</param>
+    public static bool IsDue(Arrival arrival, IReadOnlyList<ScheduledJob> jobs, DateTimeOffset since, DateTimeOffset now) =>
+        JobsOf(arrival.Run?.Job, jobs)
+            .TrueForAll(job => since + job.Delay <= UndoPeriod.DueAt(now, job.Delay, job.Prune.Zone));
 
     /// <summary>Whether no rule applies to a snapshot, so that it is always kept.</summary>
     public static bool IsUnmanaged(Arrival arrival, IReadOnlyList<ScheduledJob> jobs) =>
@@ -55,12 +60,13 @@ internal static class ArrivalRetention
     private static IEnumerable<Arrival> Kept(List<Arrival> arrivals, ScheduledJob job)
     {
         var completed = arrivals.FindAll(arrival => arrival.IsUsable);
-        var kept = Match(arrivals, job.Keep, job.Backup.Zone).Concat(Match(completed, job.Keep, job.Backup.Zone));
+        var rules = job.Keep with { Interval = job.Interval };
+        var kept = Match(arrivals, rules, job.Backup.Zone).Concat(Match(completed, rules, job.Backup.Zone));
         if (job.Job.Kind != "database" || job.Keep.Within.IsZero || completed.Count == 0)
             return kept;
 
         // Recovery to the start of the window needs the base backup before it.
-        var start = job.Keep.Within.Before(completed.Max(arrival => arrival.Time));
+        var start = rules.StartOf(rules.Within, [.. completed.Select(arrival => arrival.Time).OrderDescending()]);
         return kept.Concat(completed.Where(one => one.Time <= start).OrderBy(one => one.Time).TakeLast(1));
     }
 
@@ -69,6 +75,7 @@ internal static class ArrivalRetention
         if (arrivals.Count == 0)
             return [];
         var sorted = arrivals.OrderBy(arrival => arrival.Time).ToList();
+        var times = sorted.Select(arrival => arrival.Time).Reverse().ToList();
         return
         [
             sorted[^1],
@@ -77,21 +84,21 @@ internal static class ArrivalRetention
             .. Firsts(time => time.Date, rules.Last, default),
             .. Firsts(time => time.Date.AddHours(time.Hour), rules.Hourly, rules.WithinHourly),
             .. Firsts(time => time.Date, rules.Daily, rules.WithinDaily),
-            .. Firsts(WeekOf, rules.Weekly, rules.WithinWeekly),
-            .. Firsts(time => new(time.Year, time.Month, 1), rules.Monthly, rules.WithinMonthly),
-            .. Firsts(time => new(time.Year, 1, 1), rules.Yearly, rules.WithinYearly),
+            .. Firsts(WeekOf, rules.Weekly, rules.WithinWeekly, days: 7),
+            .. Firsts(time => new(time.Year, time.Month, 1), rules.Monthly, rules.WithinMonthly, days: 31),
+            .. Firsts(time => new(time.Year, 1, 1), rules.Yearly, rules.WithinYearly, days: 366),
         ];
 
-        IEnumerable<Arrival> Firsts(Func<DateTime, DateTime> periodOf, int count, KeepSpan within)
+        IEnumerable<Arrival> Firsts(Func<DateTime, DateTime> periodOf, int count, KeepSpan within, int days = 0)
         {
             DateTime Period(Arrival arrival) => periodOf(TimeZoneInfo.ConvertTime(arrival.Time, zone).DateTime);
-            return Newest([.. sorted.DistinctBy(Period)], count, within);
+            return Newest([.. sorted.DistinctBy(Period)], count, within, days);
         }
 
         // Spans end at the newest arrival, not now, so that a dead machine keeps its backups.
-        IEnumerable<Arrival> Newest(List<Arrival> candidates, int count, KeepSpan within)
+        IEnumerable<Arrival> Newest(List<Arrival> candidates, int count, KeepSpan within, int days = 0)
         {
-            var start = within.IsZero ? DateTimeOffset.MaxValue : within.Before(sorted[^1].Time);
+            var start = within.IsZero ? DateTimeOffset.MaxValue : rules.StartOf(within, times, TimeSpan.FromDays(days));
             return candidates
                 .TakeLast(count == KeepRules.Unlimited ? int.MaxValue : count)
                 .Concat(candidates.Where(arrival => arrival.Time >= start));

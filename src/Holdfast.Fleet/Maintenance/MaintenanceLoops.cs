@@ -35,6 +35,7 @@ internal sealed class MaintenanceLoops(FleetServices fleet, ILogger logger)
 
     public void Housekeep()
     {
+        Try("Recording the time", fleet.ClockGaps.Save);
         Try("Renewing the certificate", () => fleet.Authority.Advance(fleet.Enrollment.AwaitingAuthority().Any));
         foreach (var machine in fleet.Machines.All)
         {

@@ -20,21 +20,20 @@ internal sealed class VaultPruning(FleetServices fleet, Machine machine, ILogger
     /// <summary>Gets whether snapshots expire. Otherwise, only data that no snapshot needs is removed.</summary>
     public required bool AppliesRetention { get; init; }
 
-    /// <summary>The snapshots that the next prune forgets, unless a restore or a pin needs them.</summary>
+    /// <summary>The snapshots that the rules no longer keep. They stay for their undo period.</summary>
     /// <param name="record">The record to decide by instead of the machine's, for a preview.</param>
-    public static HashSet<string> Expired(FleetServices fleet, Machine machine, MachineRecord? record = null)
+    public static IReadOnlyList<Arrival> Expired(FleetServices fleet, Machine machine, MachineRecord? record = null)
     {
         // A machine is often revoked because it was compromised, and then its older backups are the valuable ones.
         if (machine.Record.IsRevoked || fleet.Recovery.IsPaused)
             return [];
-        var expired = ArrivalRetention.Expired(
+        return ArrivalRetention.Expired(
             fleet.Vaults.ReconcileArrivals(machine),
             fleet.Jobs.For(machine),
             fleet.Options.MinimumRetention,
             fleet.Options.Time.GetUtcNow(),
             record ?? machine.Record
         );
-        return [.. expired.Select(arrival => arrival.Id)];
     }
 
     /// <returns>False if the vault is in use, so that the prune must wait.</returns>
@@ -62,7 +61,8 @@ internal sealed class VaultPruning(FleetServices fleet, Machine machine, ILogger
         await ReportAsync(vault, removal, stop);
         if (AppliesRetention)
         {
-            var ids = Expired(fleet, machine)
+            var ids = new ExpiryLedger(fleet, machine)
+                .FindDue(ExpiryLedger.Server, Expired(fleet, machine), fleet.Jobs.For(machine))
                 .Except(await SnapshotRemoval.FindInUseAsync(machine, vault, stop))
                 .ToList();
             new SnapshotRemoval(fleet.Vaults).Remove(machine, ids);

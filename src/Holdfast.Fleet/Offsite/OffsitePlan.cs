@@ -17,6 +17,9 @@ internal sealed class OffsitePlan(
     DateTimeOffset now
 )
 {
+    /// <summary>Gets the jobs with the retention that applies in the vault.</summary>
+    public IReadOnlyList<ScheduledJob> Jobs => [.. jobs.Select(job => job.In(target))];
+
     public static OffsitePlan Of(FleetServices fleet, Machine machine, JobVault target) =>
         new(
             fleet.Jobs.For(machine),
@@ -43,10 +46,13 @@ internal sealed class OffsitePlan(
     /// <param name="onServer">A vault without rules of its own would get these again.</param>
     public HashSet<string> Expired(IEnumerable<Arrival> stamps, IReadOnlySet<string> onServer) =>
         [
-            .. ExpiredAmong(Reported(stamps))
+            .. Unkept(stamps)
                 .Where(one => HasOwnRules(one) || !onServer.Contains(one.Id))
                 .Select(one => one.Id),
         ];
+
+    /// <summary>Returns the copies that the rules no longer keep, whether or not the server has them.</summary>
+    public IReadOnlyList<Arrival> Unkept(IEnumerable<Arrival> stamps) => ExpiredAmong(Reported(stamps));
 
     /// <summary>Whether a copy of archived WAL may be merged. A repair needs those that the server has by ID.</summary>
     public bool MayMerge(Arrival stamp, IReadOnlySet<string> onServer) =>
@@ -61,13 +67,7 @@ internal sealed class OffsitePlan(
         stamps.OrderBy(stamp => stamp.State is null).DistinctBy(stamp => stamp.Id).OrderBy(stamp => stamp.Time);
 
     private IReadOnlyList<Arrival> ExpiredAmong(IEnumerable<Arrival> arrivals) =>
-        ArrivalRetention.Expired(
-            [.. arrivals.Where(IsJudged)],
-            [.. jobs.Select(job => job.In(target))],
-            minimum,
-            now,
-            record
-        );
+        ArrivalRetention.Expired([.. arrivals.Where(IsJudged)], Jobs, minimum, now, record);
 
     private bool IsJudged(Arrival arrival) =>
         !record.HasGapAt(arrival.Time) && (arrival.State is not null || HasOwnRules(arrival));

@@ -21,5 +21,6 @@ namespace Holdfast.Fleet.Storage;
 [JsonSerializable(typeof(ImmutableList<FleetRun>))]
 [JsonSerializable(typeof(Dictionary<string, MachineContact>))]
 [JsonSerializable(typeof(ImmutableDictionary<string, JobSource>), TypeInfoPropertyName = "JobSources")]
+[JsonSerializable(typeof(Dictionary<string, Dictionary<string, DateTimeOffset>>), TypeInfoPropertyName = "ExpiryTimes")]
 [JsonSerializable(typeof(WrappedKey))]
 internal sealed partial class StoredJson : JsonSerializerContext;

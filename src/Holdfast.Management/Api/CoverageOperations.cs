@@ -9,6 +9,7 @@ using Holdfast.Management.Repository;
 using Holdfast.Management.Repository.Rows;
 using Holdfast.Management.Settings;
 using Holdfast.Management.Vaults;
+using Holdfast.Model.Retention;
 
 namespace Holdfast.Management.Api;
 
@@ -167,7 +168,7 @@ internal sealed class CoverageOperations(
             wanted = wanted with { Retention = new() };
         var retention = obstacle is null
             ? $"It deletes snapshots after {ProtectionPolicy.KeepWithin}. "
-                + $"They can be recovered for another {ProtectionPolicy.UndoPeriod}."
+                + $"They can be recovered for another {UndoPeriod.Default}."
             : $"It keeps all snapshots, because {obstacle}.";
 
         var applied = await policies.PutAsync(wanted.Name, present ?? wanted, by, cancellationToken);

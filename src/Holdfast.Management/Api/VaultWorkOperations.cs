@@ -28,6 +28,7 @@ internal sealed class VaultWorkOperations(KeyDesk keys, WorkDesk work, Policies.
         Work(VaultApi.Verify, work.VerifyAsync),
         Work(VaultApi.Prune, work.PruneAsync),
         Work(VaultApi.Forget, work.ForgetAsync),
+        Work(VaultApi.EmptyTrash, work.EmptyTrashAsync),
         Work(VaultApi.Copy, work.CopyAsync),
         Work(VaultApi.Seed, work.SeedAsync),
         Work(VaultApi.Repair, work.RepairAsync),

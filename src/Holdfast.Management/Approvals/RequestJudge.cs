@@ -83,9 +83,10 @@ internal sealed class RequestJudge(
             return $"Restore a backup as the new database {created.Name}";
         if (request.Is(ReplicatedDatabaseApi.Update))
             return $"Change the members or settings of database {request.Name("role")}";
-        if (request.BodyFor(VaultApi.Forget) is { Keep: { } keep })
+        if (request.BodyFor(VaultApi.Forget) is { Keep: { } keep } forget)
             return $"Forget snapshots in {request.Name("name")}, keeping "
-                + string.Join(", ", keep.Select(rule => $"{rule.Key} {rule.Value}"));
+                + string.Join(", ", keep.Select(rule => $"{rule.Key} {rule.Value}"))
+                + (forget.IgnorePolicies ? ", even if a policy keeps them" : "");
         if (request.BodyFor(PolicyApi.Rename) is { } rename)
             return $"Rename policy {request.Name("name")} to {rename.Name}";
         if (request.Is(PolicyApi.Confirm))
@@ -140,6 +141,7 @@ internal sealed class RequestJudge(
         || request.BodyFor(SnapshotApi.Restore) is { DryRun: true }
         || request.BodyFor(SyncApi.Undo) is { DryRun: true }
         || request.BodyFor(VaultApi.Prune) is { DryRun: true }
+        || request.BodyFor(VaultApi.EmptyTrash) is { DryRun: true }
         || request.BodyFor(VaultApi.Repair) is { DryRun: true }
         || request.BodyFor(VaultApi.Forget) is { DryRun: true } or { Keep: null or { Count: 0 } }
         || request.BodyFor(VaultApi.Unlock) is { All: false }

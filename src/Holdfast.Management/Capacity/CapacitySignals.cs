@@ -59,12 +59,18 @@ internal static class CapacitySignals
 
     private static (string Subject, string Name, string Hint) Describe(VaultCapacity vault)
     {
-        const string Enlarge = "Enlarge its storage, or reduce retention and prune.";
+        // A fleet machine's vault has no trash: its expired snapshots wait in place.
+        const string Reduce = "reduce the policy's retention or its undo period, and prune.";
         if (vault.Name == FleetCapacity.Server)
-            return ("fleet-disk", "The fleet server's disk", Enlarge);
-        if (!FleetCapacity.IsMachine(vault))
-            return ($"vault:{vault.Name}", $"Vault {vault.Name}", Enlarge);
-        var machine = vault.Name[FleetCapacity.MachinePrefix.Length..];
-        return ($"fleet-quota:{machine}", $"The quota of machine {machine}", "Raise its quota, or reduce retention.");
+            return ("fleet-disk", "The fleet server's disk", $"Enlarge its storage, or {Reduce}");
+        if (FleetCapacity.IsMachine(vault))
+        {
+            var machine = vault.Name[FleetCapacity.MachinePrefix.Length..];
+            return ($"fleet-quota:{machine}", $"The quota of machine {machine}", $"Raise its quota, or {Reduce}");
+        }
+
+        var hint = "Enlarge its storage, or reduce retention and prune. "
+            + $"'holdfast vault empty-trash --vault {vault.Name}' frees the space of expired snapshots at once.";
+        return ($"vault:{vault.Name}", $"Vault {vault.Name}", hint);
     }
 }

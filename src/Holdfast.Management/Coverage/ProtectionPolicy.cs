@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Policies;
+using Holdfast.Model.Retention;
 
 namespace Holdfast.Management.Coverage;
 
@@ -10,7 +11,6 @@ namespace Holdfast.Management.Coverage;
 internal static class ProtectionPolicy
 {
     public const string KeepWithin = "30d";
-    public const string UndoPeriod = "7d";
     public const string Description = "Created by 'holdfast coverage protect'.";
     private const int HashDigits = 6;
 
@@ -36,7 +36,7 @@ internal static class ProtectionPolicy
             Retention = new()
             {
                 Keep = ImmutableSortedDictionary<string, string>.Empty.Add("within", KeepWithin),
-                Delay = UndoPeriod,
+                Delay = UndoPeriod.Default,
             },
             Rpo = hasWal ? TimeSpan.FromMinutes(15) : TimeSpan.FromHours(36),
         };

@@ -15,8 +15,14 @@ public static class RetentionText
         var due = report.AlreadyDue == 0 ? "" : $" That is in addition to {report.AlreadyDue} that are due already.";
         var oldest = report.OldestKept is { } time ? $" The oldest one that stays is from {Words.Time(time)}." : "";
         var points = report.RestorePoints == 0 ? "no restore point" : Plural.Of(report.RestorePoints, "restore point");
-        return $"The next prune of vault {report.Vault} will remove {points}{logs}.{due}{oldest}";
+        return $"The next prune of vault {report.Vault} will remove {points}{logs}.{due}{oldest}"
+            + (report is { UndoSeconds: { } seconds } && report.RestorePoints + report.LogSnapshots > 0
+                ? $" {Undo(TimeSpan.FromSeconds(seconds))}"
+                : "");
     }
+
+    public static string Undo(TimeSpan period) =>
+        period > TimeSpan.Zero ? $"The undo period is {Durations.Format(period)}." : "There is no undo period.";
 
     public static string Describe(UnmanagedHistory history) =>
         $"{Plural.Of(history.Snapshots, "snapshot")} of {ControlCharacters.EscapeLine(SubjectOf(history))} in vault "

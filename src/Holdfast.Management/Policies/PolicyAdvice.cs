@@ -1,4 +1,3 @@
-using Holdfast.Cluster.Calendars;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Configuration.Jobs;
 using Holdfast.Contracts.Nodes;
@@ -10,9 +9,6 @@ namespace Holdfast.Management.Policies;
 /// <summary>What somebody should know who applies a policy that can be applied.</summary>
 internal static class PolicyAdvice
 {
-    // A year that begins on a Monday: nothing depends on when somebody asks.
-    private static readonly DateTimeOffset Anyday = new(2024, 1, 1, 0, 0, 0, TimeSpan.Zero);
-
     public static IEnumerable<PolicyProblem> Of(Policy policy, IEnumerable<PolicyJob> jobs)
     {
         var backup = jobs.FirstOrDefault(job => job.Purpose == "backup" && jobs.All(other => other.Purpose != "log" || other.Thing != job.Thing));
@@ -21,7 +17,7 @@ internal static class PolicyAdvice
         if (policy.Rpo is { } rpo && job is not null)
         {
             if (job.Schedule is JobSchedule.OnDemand) yield return new("schedule.when", $"is on-demand, so no scheduled backup will meet the RPO of {Durations.Format(rpo)}.");
-            else if (LongestPause(job) is { } pause && pause >= rpo)
+            else if (job.LongestPause() is { } pause && pause >= rpo)
                 yield return new("rpoSeconds", $"is {Durations.Format(rpo)}, but backups are up to {Durations.Format(pause)} apart and take time to run, so the RPO will be missed. Back up more often.");
         }
 
@@ -50,21 +46,5 @@ internal static class PolicyAdvice
                     $"copies[{index}].retention.keep",
                     $"has no 'within', so vault {copy.Vault} gets the base backups of databases without their log.");
         }
-    }
-
-    /// <summary>The longest time between two due runs; null when it cannot be told.</summary>
-    private static TimeSpan? LongestPause(JobSpec job)
-    {
-        if (job.Schedule is JobSchedule.Every every) return every.Interval;
-        if (job.Schedule is not JobSchedule.Cron) return null;
-        var (longest, last) = (TimeSpan.Zero, job.NextDue(Anyday, null, CalendarBook.Empty));
-        // Two months hold the longest pause of everything that comes at least monthly; a thousand times are enough of what comes more often.
-        for (var count = 0; count < 1000 && last is { } from && from < Anyday.AddDays(62) && job.NextDue(from, null, CalendarBook.Empty) is { } next; count++)
-        {
-            if (next - from > longest) longest = next - from;
-            last = next;
-        }
-
-        return longest == TimeSpan.Zero ? null : longest;
     }
 }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using Holdfast.Contracts.Policies;
+using Holdfast.Model.Retention;
 
 namespace Holdfast.Management.Policies;
 
@@ -10,7 +11,8 @@ public static partial class RetentionChange
     private const string Unlimited = "unlimited";
 
     /// <summary>Whether something that is kept now could be let go. What cannot be compared counts as less: <c>2m</c> and <c>30d</c> are spans in other units.</summary>
-    public static bool Lowers(PolicyRetention before, PolicyRetention after) => KeepsLess(before, after) || (before.Delay is { } delay && IsLess(delay, after.Delay));
+    public static bool Lowers(PolicyRetention before, PolicyRetention after) =>
+        KeepsLess(before, after) || DelayOf(after) < DelayOf(before);
 
     /// <summary>Whether a policy would keep less in any of its vaults.</summary>
     public static bool Lowers(Policy before, Policy after) =>
@@ -20,6 +22,9 @@ public static partial class RetentionChange
     /// <summary>The keep rules of a policy and of its copies.</summary>
     public static IEnumerable<KeyValuePair<string, string>> RulesOf(Policy policy) =>
         policy.Retention.Keep.Union(policy.AllVaults.SelectMany(vault => policy.RetentionIn(vault).Keep));
+
+    private static TimeSpan DelayOf(PolicyRetention retention) =>
+        Durations.TryParse(retention.Delay ?? UndoPeriod.Default, out var delay) ? delay : TimeSpan.Zero;
 
     // No rule at all keeps everything; one rule more keeps more.
     private static bool KeepsLess(PolicyRetention before, PolicyRetention after) =>

@@ -5,8 +5,10 @@ using Holdfast.Contracts.Helpers.Vaults;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Vaults;
+using Holdfast.Management.Histories;
 using Holdfast.Management.Jobs;
 using Holdfast.Management.People;
+using Holdfast.Model.Retention;
 
 namespace Holdfast.Management.Vaults;
 
@@ -41,13 +43,36 @@ internal sealed class WorkDesk(VaultDesk vaults, JobDesk jobs)
         return asked.DryRun ? PreviewAsync(name, asked.Node, new(VaultWorkKind.Prune, MaxUnused: job.MaxUnused), cancellationToken) : BeginAsync(name, "prune", asked.Node, job, by, cancellationToken);
     }
 
+    /// <summary>Deletes the snapshots in the trash, then removes what none needs any more.</summary>
+    public async Task<VaultWorkAnswer> EmptyTrashAsync(string name, PruneAsked asked, Person by, CancellationToken stop)
+    {
+        var job = new PruneJob(VaultOf(name), KeepAll, MaxUnused: asked.MaxUnused) { EmptyTrash = true };
+        var work = new VaultWork(VaultWorkKind.Prune, MaxUnused: job.MaxUnused, All: true);
+        return asked.DryRun
+            ? await PreviewAsync(name, asked.Node, work, stop)
+            : await BeginAsync(name, "empty-trash", asked.Node, job, by, stop);
+    }
+
     /// <summary>Forgets snapshots by rules, then removes what none needs any more.</summary>
     /// <exception cref="HoldfastException">Code <c>forget.invalid</c>, or what the node says.</exception>
-    public Task<VaultWorkAnswer> ForgetAsync(string name, ForgetAsked asked, Person by, CancellationToken cancellationToken)
+    public async Task<VaultWorkAnswer> ForgetAsync(string name, ForgetAsked asked, Person by, CancellationToken stop)
     {
         if (asked.Keep is not { Count: > 0 } keep) throw new HoldfastException(ErrorKind.Invalid, "forget.invalid", "keep: needs at least one rule; otherwise every snapshot would be forgotten.", "Add a rule such as daily: \"7\".");
-        var job = new PruneJob(VaultOf(name), keep, asked.GroupBy, asked.Host, asked.Delay ?? UsualDelay);
-        return asked.DryRun ? PreviewAsync(name, asked.Node, new(VaultWorkKind.Forget, job.Keep, job.GroupBy, job.Host), cancellationToken) : BeginAsync(name, "forget", asked.Node, job, by, cancellationToken);
+        var text = asked.Delay ?? UndoPeriod.Default;
+        var job = new PruneJob(VaultOf(name), keep, asked.GroupBy, asked.Host, text)
+        {
+            IgnorePolicies = asked.IgnorePolicies,
+        };
+        if (!asked.DryRun)
+            return await BeginAsync(name, "forget", asked.Node, job, by, stop);
+        if (!Durations.TryParse(text, out var delay))
+            throw new HoldfastException(
+                ErrorKind.Invalid, "request.delay-invalid", $"delay: {Durations.Complaint(text)}", "Use 7d or 0s.");
+        var work = new VaultWork(VaultWorkKind.Forget, job.Keep, job.GroupBy, job.Host, All: job.IgnorePolicies);
+        var preview = await PreviewAsync(name, asked.Node, work, stop);
+        return preview.Figures?["forgotten"] > 0
+            ? preview with { Reason = $"{preview.Reason} {RetentionText.Undo(delay)}" }
+            : preview;
     }
 
     /// <summary>Copies snapshots from another vault.</summary>
@@ -88,8 +113,6 @@ internal sealed class WorkDesk(VaultDesk vaults, JobDesk jobs)
     {
         if (_changing.TryRemove(job, out var vault)) vaults.Outdate(vault);
     }
-
-    private const string UsualDelay = "7d"; // Long enough to notice that the rules were the wrong ones.
 
     private CheckJob HealJobOf(string name, RepairAsked asked) => asked switch
     {

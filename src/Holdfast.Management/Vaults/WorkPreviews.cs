@@ -26,6 +26,12 @@ internal static class WorkPreviews
     {
         var reason = MergedIn(plan) is > 0 and var count ? $"{count} WAL snapshots would be merged. " : "";
         var figures = new Dictionary<string, long> { ["bytesFreed"] = plan.Freed, ["bytesUnused"] = plan.UnusedAfter };
+        if (plan.Trash is { } trash)
+        {
+            figures["purged"] = trash;
+            reason += $"{Plural.Of(trash, "snapshot")} in the trash would be deleted permanently. ";
+        }
+
         if (plan.Retained > 0)
         {
             figures["bytesRetained"] = plan.Retained;

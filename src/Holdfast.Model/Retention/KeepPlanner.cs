@@ -147,11 +147,12 @@ public static class KeepPlanner
     /// <summary>The rules that keep each point of a list sorted newest first.</summary>
     private static List<List<string>> Match(List<RestorePoint> points, KeepRules rules)
     {
-        if (points is not [{ Time: var latest }, ..])
+        if (points.Count == 0)
             return [];
 
-        List<KeepBucket> buckets = [.. CountedBuckets(rules), .. WithinBuckets(rules, latest)];
-        var withinStart = rules.Within.Before(latest, rules.Zone);
+        var times = points.ConvertAll(point => point.Time);
+        List<KeepBucket> buckets = [.. CountedBuckets(rules), .. WithinBuckets(rules, times)];
+        var withinStart = rules.StartOf(rules.Within, times);
         List<List<string>> matches = [];
         foreach (var (number, point) in points.Index())
         {
@@ -177,19 +178,22 @@ public static class KeepPlanner
             new("yearly snapshot", rules.Yearly, DateTimeOffset.MinValue, Year),
         ];
 
-    private static List<KeepBucket> WithinBuckets(KeepRules rules, DateTimeOffset latest)
+    private static List<KeepBucket> WithinBuckets(KeepRules rules, List<DateTimeOffset> times)
     {
         return
         [
-            Bucket("hourly", rules.WithinHourly, Hour),
-            Bucket("daily", rules.WithinDaily, Day),
-            Bucket("weekly", rules.WithinWeekly, Week),
-            Bucket("monthly", rules.WithinMonthly, Month),
-            Bucket("yearly", rules.WithinYearly, Year),
+            Bucket("hourly", rules.WithinHourly, Hour, days: 0),
+            Bucket("daily", rules.WithinDaily, Day, days: 1),
+            Bucket("weekly", rules.WithinWeekly, Week, days: 7),
+            Bucket("monthly", rules.WithinMonthly, Month, days: 31),
+            Bucket("yearly", rules.WithinYearly, Year, days: 366),
         ];
 
-        KeepBucket Bucket(string name, KeepSpan span, Func<DateTimeOffset, int, int> slot) =>
-            new($"{name} within {span}", span.IsZero ? 0 : KeepRules.Unlimited, span.Before(latest, rules.Zone), slot);
+        KeepBucket Bucket(string name, KeepSpan span, Func<DateTimeOffset, int, int> slot, int days)
+        {
+            var start = rules.StartOf(span, times, TimeSpan.FromDays(days));
+            return new($"{name} within {span}", span.IsZero ? 0 : KeepRules.Unlimited, start, slot);
+        }
     }
 
     private static int Hour(DateTimeOffset time, int number) =>

@@ -40,6 +40,12 @@ public sealed record KeepRules
     /// <summary>Gets the time zone whose daylight saving changes can lengthen a span. The default is UTC.</summary>
     public TimeZoneInfo Zone { get; init; } = TimeZoneInfo.Utc;
 
+    /// <summary>
+    /// Gets the longest pause in the schedule of the backups. If it is set, spans count a longer gap between two points
+    /// as that pause, or as one day if that is more. Such a gap is a shutdown, or a clock that was wrong.
+    /// </summary>
+    public TimeSpan? Interval { get; init; }
+
     /// <summary>Gets whether no rule is given.</summary>
     public bool IsEmpty =>
         Last == 0
@@ -55,4 +61,23 @@ public sealed record KeepRules
         && WithinWeekly.IsZero
         && WithinMonthly.IsZero
         && WithinYearly.IsZero;
+
+    /// <summary>Returns the start of a span that ends at the newest point.</summary>
+    /// <param name="newestFirst">The times of the points; at least one.</param>
+    /// <param name="period">The gap that the span's own rule leaves, as a weekly one does.</param>
+    public DateTimeOffset StartOf(KeepSpan span, IReadOnlyList<DateTimeOffset> newestFirst, TimeSpan period = default)
+    {
+        var start = span.Before(newestFirst[0], Zone);
+        if (Interval is not { } interval)
+            return start;
+        var longest = new[] { TimeSpan.FromDays(1), interval, period }.Max();
+        foreach (var (later, earlier) in newestFirst.Zip(newestFirst.Skip(1)))
+        {
+            var excess = later - earlier - longest;
+            if (later > start && excess > TimeSpan.Zero)
+                start = excess < start - DateTimeOffset.MinValue ? start.ToUniversalTime() - excess : default;
+        }
+
+        return start;
+    }
 }

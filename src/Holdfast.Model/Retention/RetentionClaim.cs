@@ -21,6 +21,14 @@ public sealed record RetentionClaim(string? Policy, string? Host)
         init => field = value ?? field;
     } = new Dictionary<string, string>();
 
+    /// <inheritdoc cref="KeepRules.Interval"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public TimeSpan? Interval { get; init; }
+
+    /// <summary>Gets the undo period of its prune job; null if it has no such job.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public TimeSpan? Delay { get; init; }
+
     /// <summary>Gets whether its prune job is stopped or paused, so that it agrees to no expiry.</summary>
     public bool IsPaused { get; init; }
 
@@ -73,7 +81,7 @@ public sealed record RetentionClaim(string? Policy, string? Host)
     {
         try
         {
-            return Keep.Count == 0 ? new() : KeepText.Read(Keep) with { Zone = zone };
+            return Keep.Count == 0 ? new() : KeepText.Read(Keep) with { Zone = zone, Interval = Interval };
         }
         catch (HoldfastException)
         {

@@ -57,7 +57,7 @@ public sealed class RetentionPlanner
     }
 
     /// <summary>
-    /// Names a policy whose rules keep a point, for a prune job that a user declared; null if none does.
+    /// Names a policy whose rules keep a point, for rules that are no policy's; null if none does.
     /// </summary>
     public string? WhyKeptByPolicy(RestorePoint point) =>
         WhyKept(point, CountersOf(point).Where(claim => claim.Keep.Count > 0));
@@ -198,6 +198,7 @@ public sealed class RetentionPlanner
                 Within = rules.Within,
                 Tags = rules.Tags,
                 Zone = _zone,
+                Interval = rules.Interval,
             };
             return IdsIn(Apply(window, AsOneGroup(PointsOf(claim)).Concat(AsOneGroup(bases))), keep: true);
         });

@@ -14,6 +14,9 @@ public sealed record SnapshotRecorder
     /// <summary>Gets tags to add.</summary>
     public IReadOnlyList<string> Tags { get; init; } = [];
 
+    /// <summary>Gets the zone whose offset the time is written with. Retention counts days and months by that.</summary>
+    public TimeZoneInfo? Zone { get; init; }
+
     /// <summary>Gets what adds to the snapshot's facts what only its job knows: the node, the shared volumes. By default they stay as they are.</summary>
     public Func<SnapshotFacts, SnapshotFacts> Facts { get; init; } = static facts => facts;
 
@@ -28,6 +31,8 @@ public sealed record SnapshotRecorder
     public async Task<Snapshot> WriteAsync(VaultRepository vault, VaultLock held, Snapshot snapshot, CancellationToken cancellationToken)
     {
         var tagged = snapshot with { Tags = [.. snapshot.Tags, .. Tags], Facts = Facts(snapshot.Facts) };
+        if (Zone is not null)
+            tagged = tagged with { Time = TimeZoneInfo.ConvertTime(tagged.Time, Zone) };
         Validate(tagged.Facts);
         var prepared = vault.Prepare(VaultFileKind.Snapshot, SnapshotJson.Write(tagged));
         await Claim(prepared.File.Name, cancellationToken);

@@ -21,7 +21,7 @@ internal static class RecoveryWindow
         if (rules.Within.IsZero || bases.Count == 0)
             yield break;
 
-        var start = rules.Within.Before(bases[0].Snapshot.Time, rules.Zone);
+        var start = rules.StartOf(rules.Within, bases.ConvertAll(entry => entry.Snapshot.Time));
         foreach (var chain in bases.GroupBy(entry => (entry.Facts.Id, entry.Facts.Name)))
         {
             var logs = databases.Where(log => !log.IsBase && (log.Facts.Id, log.Facts.Name) == chain.Key).ToList();

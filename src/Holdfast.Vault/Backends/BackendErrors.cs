@@ -25,7 +25,9 @@ internal static class BackendErrors
         new(ErrorKind.Conflict, "vault.damaged", $"The file {file} of the vault {backend.Location} ends before byte {wanted}.", "Check the vault: holdfast vault check --read-data");
 
     public static HoldfastException Full(IVaultBackend backend, Exception? inner = null) =>
-        new(ErrorKind.Conflict, "vault.full", $"There is no space left for the vault {backend.Location}.", "Free up space or raise the quota. 'holdfast vault prune' removes unused data.", inner);
+        new(ErrorKind.Conflict, "vault.full", $"There is no space left for the vault {backend.Location}.",
+            "Free up space or raise the quota. 'holdfast vault empty-trash' deletes expired snapshots and unused data.",
+            inner);
 
     public static HoldfastException ReadOnly(IVaultBackend backend, string reason, Exception? inner = null) =>
         new(ErrorKind.Forbidden, "vault.read-only", $"The vault {backend.Location} refused the change: {reason.TrimEnd('.')}.", "Check the write permissions, and whether the vault is read-only or append-only.", inner);

@@ -71,6 +71,10 @@ public static class ForgetPlanner
         return new([], [.. chosen.Where(snapshot => snapshot.DeleteAfter() is null)], Due(snapshots, now), Until(now, delay));
     }
 
+    /// <summary>Returns what is in the trash with a deadline up to a time. A hold or a pin keeps it there.</summary>
+    public static IReadOnlyList<Snapshot> Due(IEnumerable<Snapshot> snapshots, DateTimeOffset time) =>
+        [.. snapshots.Where(one => one.DeleteAfter() <= time && !one.IsHeld() && one.Pin is null)];
+
     /// <summary>The form in which a snapshot goes to the trash. It stays a snapshot: whoever opens the vault, restic too, can restore it, and prune counts what it holds as used.</summary>
     public static Snapshot ToTrash(Snapshot snapshot, DateTimeOffset deleteAfter) =>
         TagChange.Rewritten(snapshot) with { Tags = [.. ReservedTags.WithoutTrash(snapshot.Tags), ReservedTags.DeleteAfter(deleteAfter)] };
@@ -115,9 +119,6 @@ public static class ForgetPlanner
     }
 
     private static string Quote(IReadOnlyList<string> tags) => $"'{string.Join(',', tags)}'";
-
-    // A hold that was put on a snapshot in the trash keeps it there.
-    private static IReadOnlyList<Snapshot> Due(IEnumerable<Snapshot> snapshots, DateTimeOffset now) => [.. snapshots.Where(snapshot => snapshot.DeleteAfter() <= now && !snapshot.IsHeld() && snapshot.Pin is null)];
 
     private static DateTimeOffset? Until(DateTimeOffset now, TimeSpan delay) => delay > TimeSpan.Zero ? now + delay : null;
 }

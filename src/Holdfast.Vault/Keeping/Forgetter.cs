@@ -14,6 +14,8 @@ namespace Holdfast.Vault.Keeping;
 /// <param name="decide">Has no side effects. It also sees the snapshots that earlier turns have removed.</param>
 public sealed class Forgetter(VaultRepository vault, Func<SnapshotInventory, ForgetPlan> decide, TimeProvider time)
 {
+    private static readonly VaultFile NoSnapshot = new(VaultFileKind.Snapshot, new string('0', 64));
+
     private readonly ExclusiveTurns _turns = new(vault, time);
     private readonly DamagedSnapshots _damaged = new(vault);
     private readonly ConcurrentDictionary<string, bool> _removed = [];
@@ -49,6 +51,10 @@ public sealed class Forgetter(VaultRepository vault, Func<SnapshotInventory, For
         var plan = await PlanAsync(token);
         if (OnPlanned is { } planned)
             await planned(Inventory, plan);
+
+        // A vault that refuses deletions would get another copy in the trash with each run.
+        if (plan is { DeleteAfter: not null, Forget.Count: > 0 })
+            await vault.Backend.RemoveAsync(NoSnapshot, token);
         try
         {
             while (RemovalsOf(plan).Any(IsPending))
@@ -105,13 +111,26 @@ public sealed class Forgetter(VaultRepository vault, Func<SnapshotInventory, For
     private async ValueTask RemoveAsync(Removal removal, CancellationToken token)
     {
         if (removal is { Snapshot: { } before, TrashUntil: { } until })
-            _written[(await SnapshotFiles.SaveAsync(vault, ForgetPlanner.ToTrash(before, until), token)).Id] = true;
+            _written[(await SaveAsync(ForgetPlanner.ToTrash(before, until), token)).Id] = true;
         await vault.Backend.RemoveAsync(new(VaultFileKind.Snapshot, removal.Id), token);
         _removed[removal.Id] = true;
         if (removal.Snapshot is not { } snapshot)
             return;
         lock (_removed)
             OnRemoved?.Invoke(snapshot, removal.TrashUntil is not null);
+    }
+
+    private async Task<Snapshot> SaveAsync(Snapshot snapshot, CancellationToken token)
+    {
+        try
+        {
+            return await SnapshotFiles.SaveAsync(vault, snapshot, token);
+        }
+        catch (HoldfastException error) when (error.Code == "vault.full")
+        {
+            vault.Backend.ReleaseReserve();
+            return await SnapshotFiles.SaveAsync(vault, snapshot, token);
+        }
     }
 
     /// <summary>Applies the changes of other processes to the inventory, and returns whether there were any.</summary>

@@ -37,7 +37,7 @@ public sealed class Pruner(VaultRepository vault, TimeProvider time, IProgress<P
         }
     }
 
-    /// <summary>Plans under a shared lock, unless locking is off, and changes nothing.</summary>
+    /// <summary>Plans under a shared lock, unless locking is off or the vault is full, and changes nothing.</summary>
     /// <param name="gone">Snapshots that count as removed, for the preview of a forget.</param>
     public async Task<PruneStatistics> PreviewAsync(
         PruneOptions options,
@@ -46,7 +46,7 @@ public sealed class Pruner(VaultRepository vault, TimeProvider time, IProgress<P
     )
     {
         PruneStatistics planned;
-        await using (vault.Locking.IsDisabled ? null : await VaultLock.ShareAsync(vault, time, token))
+        await using (vault.Locking.IsDisabled ? null : await ShareUnlessFullAsync(token))
             planned = (await PlanAsync(options, gone, token)).Plan.Statistics;
 
         // Removing the lock has shown whether the storage keeps versions.
@@ -74,6 +74,18 @@ public sealed class Pruner(VaultRepository vault, TimeProvider time, IProgress<P
                 ),
             stop
         );
+
+    private async Task<VaultLock?> ShareUnlessFullAsync(CancellationToken token)
+    {
+        try
+        {
+            return await VaultLock.ShareAsync(vault, time, token);
+        }
+        catch (HoldfastException error) when (error.Code == "vault.full")
+        {
+            return null;
+        }
+    }
 
     private PruneStatistics WithVersioning(PruneStatistics statistics)
     {

@@ -19,6 +19,7 @@ internal static class RunSnapshots
     public static SnapshotRecorder RecorderTo(this WorkerAssignment assignment, WorkerTalk talk, IEnumerable<string> tags, (IReadOnlyList<string> Volumes, SnapshotRest Beside) held, HeldTrees? trees = null) => new()
     {
         Tags = [.. tags, ReservedTags.Run + assignment.Run], Claim = talk.ClaimAsync,
+        Zone = assignment.FindZone(),
         Validate = facts => assignment.RequireConsistency(facts.Consistency, trees),
         Facts = facts => assignment.WithForks(assignment.WithOrigin(facts) with
         {

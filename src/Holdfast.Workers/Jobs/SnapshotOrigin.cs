@@ -33,6 +33,13 @@ internal static class SnapshotOrigin
         };
     }
 
+    /// <summary>Returns the zone of the job's schedule; null if it names none.</summary>
+    public static TimeZoneInfo? FindZone(this WorkerAssignment job) =>
+        job.Properties.GetValueOrDefault("zone")?.Text is { } id
+        && TimeZoneInfo.TryFindSystemTimeZoneById(id, out var zone)
+            ? zone
+            : null;
+
     /// <summary>Repeats the latest forks of its data in any snapshot but that of a log.</summary>
     public static SnapshotFacts WithForks(this WorkerAssignment job, SnapshotFacts facts)
     {

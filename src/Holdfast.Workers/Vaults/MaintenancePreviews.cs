@@ -43,10 +43,13 @@ internal static class MaintenancePreviews
         var plan = await forgetter.PlanAsync(stop);
         return plan.ToLine(dryRun: true, pruned: null, [.. ForgetPlanner.Warnings(plan, rules)]);
 
-        ForgetPlan Decide(SnapshotInventory found) =>
-            names.Length > 0
-                ? SnapshotChanges.PlanForget(found, filter, names, TimeSpan.Zero, now)
-                : DatabaseForget.ByRules(found.Readable, filter, grouping, rules, now, TimeSpan.Zero);
+        ForgetPlan Decide(SnapshotInventory found)
+        {
+            if (names.Length > 0)
+                return SnapshotChanges.PlanForget(found, filter, names, TimeSpan.Zero, now);
+            var guard = work.All ? null : PolicyGuard.For(request.Policies, found.Readable, now, rules.Zone);
+            return DatabaseForget.ByRules(found.Readable, filter, grouping, rules, now, TimeSpan.Zero, guard);
+        }
     }
 
     private static async Task<PruneLine> PreviewPruneAsync(
@@ -57,12 +60,11 @@ internal static class MaintenancePreviews
     {
         var options = request.Work.MaxUnused is { } limit ? new PruneOptions().WithMaxUnused(limit) : new();
         await using var vault = await new HelperVaults(context).OpenAsync(request.Vault, stop);
-        var prune = await new VaultPrune(vault.Repository, _ => { }, context.Warn, context.Time).PreviewAsync(
-            options,
-            [],
-            stop
-        );
-        return prune.ToLine(dryRun: true);
+        var all = request.Work.All ? (await SnapshotInventory.ReadAsync(vault.Repository, stop)).Readable : [];
+        Snapshot[] trash = [.. ForgetPlanner.Due(all, DateTimeOffset.MaxValue)];
+        var prune = new VaultPrune(vault.Repository, _ => { }, context.Warn, context.Time);
+        var line = (await prune.PreviewAsync(options, trash, stop)).ToLine(dryRun: true);
+        return request.Work.All ? line with { Trash = trash.Length } : line;
     }
 
     private static async Task<SeedLine> PreviewSeedAsync(

@@ -73,8 +73,17 @@ internal static class SnapshotChanges
             );
         }
 
-        var snapshots = others.Length == 0 ? [] : SnapshotSelection.Choose(inventory.Readable, others, filter);
+        var snapshots = others.Length == 0 ? [] : SnapshotSelection.Choose(inventory.Readable, others, filter, Refuse);
         return ForgetPlanner.ByName(inventory.Readable, snapshots, now, delay) with { Damaged = damaged };
+
+        // Whoever forgets the newest snapshot does not mean an older, better one.
+        static void Refuse(string skipped) =>
+            throw new HoldfastException(
+                ErrorKind.Conflict,
+                "snapshot.ambiguous",
+                $"'latest' is not the newest snapshot here, so nothing was removed. {skipped}",
+                "Name the snapshot by its ID."
+            );
     }
 
     private static async Task<SnapshotChange[]> TagSnapshotAsync(

@@ -63,7 +63,7 @@ internal static class PolicyCommands
     private static Verb Preview()
     {
         var file = ConfigurationInput.Option();
-        var strict = new Option<bool>("--strict") { Description = "Exit with 4 if a policy has an error or a note." };
+        var strict = new Option<bool>("--strict") { Description = "Exit with 4 for a note too, as for an error." };
         return new Verb(
             "preview",
             "Preview the policies in a file: protected items, warnings and the jobs that would be created, changed "
@@ -90,10 +90,10 @@ internal static class PolicyCommands
                 {
                     var preview = await run.Agent.CallAsync(PolicyApi.Preview.At(policy.Name), policy, cancellationToken);
                     run.Report.Result(preview, PolicyJson.Default.PolicyPreview, seen => PolicyTables.WritePreview(policy.Name, seen, run.Report));
-                    isClean &= preview.Problems.IsEmpty && preview.Warnings.IsEmpty;
+                    isClean &= preview.Problems.IsEmpty && (preview.Warnings.IsEmpty || !run.Get(strict));
                 }
 
-                return (int)(run.Get(strict) && !isClean ? ExitCode.Conflict : ExitCode.Ok);
+                return (int)(isClean ? ExitCode.Ok : ExitCode.Conflict);
             });
     }
 

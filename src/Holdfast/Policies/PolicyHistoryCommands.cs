@@ -67,6 +67,7 @@ internal static class PolicyHistoryCommands
                 var list = await run.Agent.CallAsync(RetentionApi.ListUnmanaged.With("vault", run.Get(vault)), stop);
                 run.Report.Result(list, _ => Write(list, run.Report));
                 run.Report.WarnAll(list.Warnings);
+                return (int)(list.Warnings.Count == 0 ? ExitCode.Ok : ExitCode.Unavailable);
             }
         );
     }

@@ -20,9 +20,14 @@ internal static class ForgetCommand
         groupBy.Aliases.Add("-g");
         var prune = new Option<bool>("--prune") { Description = "Prune unused data afterwards." };
         var delay = new DurationOption("--delay", "Keep forgotten snapshots in the trash for this long.", TimeSpan.Zero);
-        var undo = new Option<bool>("--undo") { Description = "Recover snapshots from the trash (see --delay)." };
+        var undo = new Option<bool>("--undo") { Description = "Recover snapshots from the trash." };
+        var ignorePolicies = new Option<bool>("--ignore-policies")
+        {
+            Description = "Let the rules also remove snapshots that a policy of this node's cluster keeps.",
+        };
         return choice.AddTo(settings.AddTo(keep.AddTo(access.AddWritingTo(new Verb("forget", "Remove snapshots by retention rules or by ID. Snapshots under legal hold or in use by a recovery are kept.",
-            "holdfast vault forget --keep-daily 7 --keep-weekly 4 --dry-run --vault /srv/vault", "holdfast vault forget --keep-last 30 --delay 7d --prune --vault /srv/vault", "holdfast vault forget --undo 5c657874 --vault /srv/vault") { names, groupBy, prune, delay, undo, dryRun, SnapshotTable.CompactOption() }))))
+            "holdfast vault forget --keep-daily 7 --keep-weekly 4 --dry-run --vault /srv/vault", "holdfast vault forget --keep-last 30 --delay 7d --prune --vault /srv/vault", "holdfast vault forget --undo 5c657874 --vault /srv/vault")
+            { names, groupBy, prune, delay, undo, ignorePolicies, dryRun, SnapshotTable.CompactOption() }))))
             .Destructive()
             .Does(async (run, cancellationToken) =>
             {
@@ -42,6 +47,10 @@ internal static class ForgetCommand
 
                 // Rules, "latest" and prune depend on every snapshot; only removal by ID can ignore a damaged one.
                 var byId = chosen.Length > 0 && !chosen.Any(name => SnapshotChoice.Parse(name).IsLatest);
+                var filter = await choice.ReadAsync(run, chosen, cancellationToken);
+                var policies = chosen.Length > 0 || run.Get(ignorePolicies)
+                    ? new()
+                    : await ForgetPolicies.AskAsync(run, vault.Repository, cancellationToken);
                 var forget = new Forgetter(vault.Repository, Decide, time)
                     { ToleratesDamage = byId && !run.Get(prune) };
                 if (chosen.Length == 0) ForgetHostGuards.WarnOfIgnoredHost(run);
@@ -70,11 +79,12 @@ internal static class ForgetCommand
 
                 ForgetPlan Decide(SnapshotInventory found)
                 {
-                    var (filter, trash) = (choice.Read(run), run.Get(delay));
+                    var trash = run.Get(delay);
                     if (chosen.Length > 0) return SnapshotChanges.PlanForget(found, filter, chosen, trash, now);
                     ForgetHostGuards.Check(run, found.Readable);
                     var grouping = SnapshotGrouping.Parse(run.Get(groupBy));
-                    return DatabaseForget.ByRules(found.Readable, filter, grouping, rules, now, trash);
+                    return policies.Spare(found.Readable, now, rules.Zone, whyKept =>
+                        DatabaseForget.ByRules(found.Readable, filter, grouping, rules, now, trash, whyKept));
                 }
             });
     }

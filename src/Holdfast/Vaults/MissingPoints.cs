@@ -123,6 +123,6 @@ internal static class MissingPoints
         }
     }
 
-    private static string Normalize(string location) =>
+    public static string Normalize(string location) =>
         (VaultPlace.IsOnServer(location) ? VaultPlace.Split(location).Place : Path.GetFullPath(location)).TrimEnd('/');
 }

@@ -22,6 +22,7 @@ internal static class VaultCommands
         CheckCommand.Create(),
         ForgetCommand.Create(),
         PruneCommand.Create(),
+        EmptyTrashCommand.Create(),
         CopyCommand.Create(),
         SeedCommand.Create(),
         Policies.PolicyHistoryCommands.AcceptChange(),

@@ -45,6 +45,60 @@ public sealed class PolicyHistoryTests(DevService dev) : IClassFixture<DevServic
     }
 
     [Fact]
+    public async Task What_a_policy_expires_can_be_recovered_until_the_trash_is_emptied()
+    {
+        var prune = await JobAsync(_name, "prune");
+        Assert.Contains("The undo period is 7d.", await ApplyAsync(_name, keepLast: 1));
+        Assert.Contains("The undo period is 7d.", await RunAsync("job", "run", prune, "--dry-run"));
+
+        await RunAsync("job", "run", prune, "--wait", "--yes");
+        await _vault.RunAsync("forget", "--undo");
+        Assert.Equal(3, (await SnapshotsAsync()).Length);
+
+        await RunAsync("job", "run", prune, "--wait", "--yes");
+        var preview = await dev.Admin.PostAsync($"vaults/{_name}/empty-trash", new { dryRun = true });
+        Assert.Equal(2, preview.GetProperty("figures").GetProperty("purged").GetInt32());
+        await dev.Admin.PostAsync($"vaults/{_name}/empty-trash", new { });
+        await Wait.AssertAsync(() => Task.FromResult(Assert.Single(Directory.GetFiles($"{_vault.Location}/snapshots"))));
+    }
+
+    [Fact]
+    public async Task The_rules_of_a_command_spare_what_a_policy_keeps_unless_told_otherwise()
+    {
+        var alias = Directory.CreateSymbolicLink(Path.Join(_vault.Folder, "alias"), _vault.Location).FullName;
+        string[] forget = ["vault", "forget", "--keep-last", "1", "--password-file", _vault.PasswordFile, "--vault"];
+        var rules = new { keep = new { last = "1" }, dryRun = true };
+
+        Assert.Contains($"kept by policy {_name}", await RunAsync([.. forget, _vault.Location]));
+        await RunAsync([.. forget, alias]);
+        var preview = await dev.Admin.PostAsync($"vaults/{_name}/forget", rules);
+        Assert.Equal(0, preview.GetProperty("figures").GetProperty("forgotten").GetInt32());
+        Assert.Equal(3, (await SnapshotsAsync()).Length);
+
+        await RunAsync([.. forget, _vault.Location, "--ignore-policies"]);
+        Assert.Single(await SnapshotsAsync());
+    }
+
+    [Fact]
+    public async Task A_new_snapshot_has_the_offset_of_the_policys_zone()
+    {
+        await dev.RunAsync(0, ["apply", "-f", "-", "--yes"], $"{PolicyOf(_name, keepLast: 5)}\nzone: Asia/Kolkata");
+        await RunAsync("policy", "run", _name, "--wait");
+
+        var stored = await RunAsync("vault", "cat", "snapshot", (await SnapshotsAsync())[^1], "--vault", _name);
+
+        Assert.EndsWith("+05:30", JsonElement.Parse(stored).GetProperty("time").GetString());
+    }
+
+    [Fact]
+    public async Task A_preview_with_an_error_fails()
+    {
+        var invalid = PolicyOf(_name, keepLast: 5).Replace($"[{_name}]", "[absent]", StringComparison.Ordinal);
+
+        Assert.Contains("error:", await dev.RunAsync(4, ["policy", "preview", "-f", "-"], invalid));
+    }
+
+    [Fact]
     public async Task The_snapshots_of_a_deleted_policy_stay_until_another_policy_adopts_them()
     {
         await RunAsync("policy", "delete", _name, "--yes");
@@ -108,10 +162,10 @@ public sealed class PolicyHistoryTests(DevService dev) : IClassFixture<DevServic
     private Task<string> RunAsync(params string[] arguments) => dev.RunAsync(0, arguments);
 
     private Task<string> ApplyAsync(string policy, int keepLast, params string[] options) =>
-        dev.RunAsync(
-            0,
-            ["apply", "-f", "-", "--yes", .. options],
-            $$"""
+        dev.RunAsync(0, ["apply", "-f", "-", "--yes", .. options], PolicyOf(policy, keepLast));
+
+    private string PolicyOf(string policy, int keepLast) =>
+        $$"""
             kind: Policy
             name: {{policy}}
             user: {{Environment.UserName}}
@@ -120,8 +174,7 @@ public sealed class PolicyHistoryTests(DevService dev) : IClassFixture<DevServic
             schedule: 0 2 29 2 *
             retention: { keep: { last: {{keepLast}} } }
             rpo: 26h
-            """
-        );
+            """;
 
     private async Task<string> MoveAsync(string location)
     {

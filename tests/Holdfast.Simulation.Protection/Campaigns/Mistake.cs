@@ -1,6 +1,6 @@
 namespace Holdfast.Simulation.Protection.Campaigns;
 
-/// <summary>A fault of release 448f6733 that is put back on purpose. The simulation must then fail.</summary>
+/// <summary>A fault of an earlier release that is put back on purpose. The simulation must then fail.</summary>
 internal enum Mistake
 {
     None,
@@ -19,4 +19,13 @@ internal enum Mistake
 
     /// <summary>A recovery takes the newest snapshot, although an earlier recovery has rejected it.</summary>
     RecoveryIgnoresForks,
+
+    /// <summary>A policy or a copy that states no undo period has none.</summary>
+    NoDefaultUndo,
+
+    /// <summary>The rule <c>within</c> counts a long gap between two points in full.</summary>
+    WithinCountsGaps,
+
+    /// <summary>The first prune after a long gap empties the trash.</summary>
+    TrashIgnoresClock,
 }

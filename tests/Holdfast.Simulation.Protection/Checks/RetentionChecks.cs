@@ -7,12 +7,22 @@ namespace Holdfast.Simulation.Protection.Checks;
 internal sealed class RetentionChecks(World world, Record record)
 {
     /// <summary>Checks what a policy's prune job is about to remove.</summary>
-    public void CheckPrune(string? policy, MemoryVault vault, HashSet<string> forgotten, HashSet<string> purged)
+    public void CheckPrune(string? policy, MemoryVault vault, HashSet<string> forgotten, HashSet<string> purged, DateTimeOffset? trashUntil)
     {
         if (world.RunsRelease || world.Registered[vault.Name] != vault)
             return;
-        if (vault.Files.Find(file => purged.Contains(file.Backup.Id) && !(file.TrashedUntil <= world.Now)) is { } early)
-            throw new ViolationException(Invariant.KeptStays, $"{early.Backup} was purged before its time.");
+        foreach (var file in vault.Files.Where(file => !file.IsLive && !file.Backup.IsOfOtherCluster))
+        {
+            var isDue = file.TrashedUntil?.Date <= world.Now.Date && !world.HasJustReturned;
+            if (isDue != purged.Contains(file.Backup.Id))
+                throw new ViolationException(
+                    Invariant.KeptStays,
+                    $"{file.Backup} was {(isDue ? "left in the trash after" : "purged before")} its time."
+                );
+        }
+
+        if (vault.Files.Find(file => purged.Contains(file.Backup.Id) && file.IsLive) is { } live)
+            throw new ViolationException(Invariant.KeptStays, $"{live.Backup} was purged, but is not in the trash.");
 
         var custodies = CustodiesOf(vault);
         var expired = vault.Files.Select(file => file.Backup).Where(backup => forgotten.Contains(backup.Id));
@@ -24,6 +34,9 @@ internal sealed class RetentionChecks(World world, Record record)
                     Invariant.KeptStays,
                     $"Policy {policy} expired {foreign}, which it neither made nor adopted."
                 );
+
+            if ((trashUntil ?? world.Now) < world.Now.AddDays(own!.Policy.UndoDaysIn(vault.Name)))
+                throw new ViolationException(Invariant.KeptStays, $"{same.First()} expired without its undo period.");
 
             var files = vault.Files.FindAll(file => file.IsLive && file.Backup.Source == same.Key);
             var sound = files.FindAll(file => file is { IsSound: true, Backup.IsLog: false });
@@ -138,7 +151,7 @@ internal sealed class RetentionChecks(World world, Record record)
         var kept = counted[false]
             .OrderByDescending(backup => backup.Time)
             .GroupBy(backup => backup.Generation)
-            .SelectMany(chain => custody.Keep.Select([.. chain]))
+            .SelectMany(chain => custody.Keep.Select([.. chain]).Concat(custody.Keep.SelectAcrossGaps([.. chain], custody.Policy.Schedule)))
             .Concat(counted[true]);
         if (kept.FirstOrDefault(backup => forgotten.Contains(backup.Id) && custody.Owns(backup)) is { } lost)
             throw new ViolationException(

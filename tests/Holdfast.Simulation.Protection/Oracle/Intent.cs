@@ -17,7 +17,8 @@ internal sealed record Intent(string Id, ImmutableList<Source> Sources, Immutabl
 
     public bool StatesRpo { get; init; }
 
-    public bool UsesTrash { get; init; }
+    /// <summary>Gets the undo period that it states. Its copy states none.</summary>
+    public int? UndoDays { get; init; }
 
     /// <summary>Gets the vault that gets copies from its first one, with what it keeps there.</summary>
     public (string Vault, Keep Keep)? Copy { get; init; }
@@ -31,6 +32,8 @@ internal sealed record Intent(string Id, ImmutableList<Source> Sources, Immutabl
         $"{Name} ({string.Join('+', Sources)}{(SavesLog ? " with log" : "")} to {string.Join('+', Vaults)}, "
         + $"{Schedule.Name}, keep {Keep}{(IsSuspended ? ", suspended" : "")}{(StatesRpo ? "" : ", no RPO")}"
         + $"{(Copy is var (vault, keep) ? $", copy to {vault} keep {keep}" : "")})";
+
+    public int UndoDaysIn(string vault) => (Copy?.Vault == vault ? null : UndoDays) ?? 7;
 
     public Keep KeepIn(string vault) => Copy is var (other, keep) && other == vault ? keep : Keep;
 }

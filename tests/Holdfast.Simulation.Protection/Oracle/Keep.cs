@@ -20,6 +20,18 @@ internal sealed record Keep(int Last = 0, int Daily = 0, int Weekly = 0, int Mon
                 .. newestFirst.Where(backup => backup.Time > newestFirst[0].Time.AddDays(-WithinDays)),
             ];
 
+    /// <summary>Returns what <c>within</c> keeps if no gap counts for more than the schedule's interval.</summary>
+    public IEnumerable<Backup> SelectAcrossGaps(List<Backup> newestFirst, Schedule schedule)
+    {
+        var (age, later) = (0.0, newestFirst[0].Time);
+        foreach (var backup in newestFirst)
+        {
+            (age, later) = (age + Math.Min((later - backup.Time).TotalDays, schedule.Days), backup.Time);
+            if (age < WithinDays - 0.01)
+                yield return backup;
+        }
+    }
+
     /// <summary>Returns the rules as an administrator writes them.</summary>
     public IEnumerable<KeyValuePair<string, string>> Write()
     {

@@ -27,6 +27,8 @@ internal sealed class JobRunner(Site site)
 
     public void Run(Func<Job, bool> isDue)
     {
+        if (_world.Now < _world.DownUntil)
+            return;
         foreach (var job in site.Cluster.Jobs.Where(job => job.IsEnabled && !site.Cluster.IsPaused(job) && isDue(job)))
         {
             _world.Now += TimeSpan.FromSeconds(1);
@@ -133,7 +135,7 @@ internal sealed class JobRunner(Site site)
             site.Cluster.AddForgotten(job, points);
         var forgotten = plan.Forget.Where(_ => kill?.Next(2) != 0).Select(snapshot => snapshot.Id).ToHashSet();
         var purged = plan.Purge.Select(snapshot => snapshot.Id).ToHashSet();
-        site.RetentionChecks.CheckPrune(job.Policy, vault, forgotten, purged);
+        site.RetentionChecks.CheckPrune(job.Policy, vault, forgotten, purged, plan.DeleteAfter);
         site.CopyChecks.NoteExpiry(job, vault, forgotten);
         Forget(vault, forgotten, purged, plan.DeleteAfter);
         site.Counts.Expired += forgotten.Count;

@@ -18,7 +18,7 @@ internal static class PolicyFiles
             Things = [.. policy.Sources.Select(source => ItemOf(source, node, policy.SavesLog))],
             Vaults = [.. policy.Vaults],
             Schedule = new() { When = policy.Schedule.Cron },
-            Retention = RetentionOf(policy, policy.Keep),
+            Retention = RetentionOf(policy.Keep, policy.UndoDays),
             Copies = policy.Copy is var (vault, keep)
                 ?
                 [
@@ -26,7 +26,7 @@ internal static class PolicyFiles
                     {
                         Vault = vault,
                         Schedule = Schedule.Daily.Cron,
-                        Retention = RetentionOf(policy, keep),
+                        Retention = RetentionOf(keep, undoDays: null),
                     },
                 ]
                 : null,
@@ -50,11 +50,11 @@ internal static class PolicyFiles
             ]
         );
 
-    private static PolicyRetention RetentionOf(Intent policy, Keep keep) =>
+    private static PolicyRetention RetentionOf(Keep keep, int? undoDays) =>
         new()
         {
             Keep = keep.Write().ToImmutableSortedDictionary(),
-            Delay = policy.UsesTrash && keep != Keep.All ? "7d" : null,
+            Delay = undoDays is not null && keep != Keep.All ? $"{undoDays}d" : null,
         };
 
     private static PolicyThing ItemOf(Source source, string node, bool savesLog) =>

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Holdfast.Agent.Jobs;
+using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Planning;
 using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Jobs;
@@ -31,7 +32,8 @@ internal sealed class PrunePlans(World world, Mistake mistake)
         new()
         {
             Job = job.Name,
-            Run = $"run{world.NextNumber()}",
+            Run = job.Options is PruneJob ? JobRun.IdOf(world.Now) : $"run{world.NextNumber()}",
+            KeepsTrash = world.HasJustReturned && mistake != Mistake.TrashIgnoresClock,
             Due = world.Now,
             Attempt = 1,
             Epoch = "1.1",
@@ -49,7 +51,12 @@ internal sealed class PrunePlans(World world, Mistake mistake)
         var assignment = Assign(view, job);
         if (asRelease || mistake == Mistake.PruneIgnoresOtherPolicies)
             assignment = assignment with { Claims = null };
-        return new VaultRetention(snapshots, assignment, world.Now, TimeZoneInfo.Utc).Plan((PruneJob)job.Options);
+        if (mistake == Mistake.WithinCountsGaps)
+            assignment = assignment with { Claims = assignment.Claims?.Select(one => one with { Interval = null }).ToList() };
+        var options = (PruneJob)job.Options;
+        if (asRelease || mistake == Mistake.NoDefaultUndo)
+            options = options with { Delay = job.Resource.Text("delay") };
+        return new VaultRetention(snapshots, assignment, world.Now, TimeZoneInfo.Utc).Plan(options);
     }
 
     /// <summary>Returns the IDs of what would be gone if a vault's prune jobs ran now, one after the other.</summary>

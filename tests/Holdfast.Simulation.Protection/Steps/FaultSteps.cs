@@ -25,6 +25,7 @@ internal static class FaultSteps
         new("unreadable-files", 2, UnreadableFiles),
         new("encrypt-source", 2, Encrypt),
         new("wrong-clock", 3, WrongClock),
+        new("clock-gap", 3, ClockGap),
         new("second-cluster", 3, SecondCluster),
     ];
 
@@ -106,6 +107,14 @@ internal static class FaultSteps
         var error = TimeSpan.FromDays(random.Next(-30, LongestDays)) + TimeSpan.FromMinutes(10);
         return new($"the clock is wrong by {error.Days} days during the next night's backups", () =>
             site.World.ClockError = error
+        );
+    }
+
+    private static PlannedStep ClockGap(Site site, Random random)
+    {
+        var days = random.Next(2, LongestDays);
+        return new($"the node returns with its clock {days} days later", () =>
+            site.World.DownUntil = site.World.Now.AddDays(days)
         );
     }
 

@@ -79,7 +79,12 @@ internal static class PolicySteps
         )
         {
             StatesRpo = !random.OneIn(5),
-            UsesTrash = random.OneIn(3),
+            UndoDays = random.Next(3) switch
+            {
+                0 => 0,
+                1 => 3,
+                _ => null,
+            },
         };
 
         // A log job empties the spool, so a database can have only one.

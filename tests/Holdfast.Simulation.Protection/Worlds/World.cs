@@ -23,6 +23,11 @@ internal sealed class World
     /// <summary>Gets or sets how wrong the clock is during the next night's backups.</summary>
     public TimeSpan ClockError { get; set; }
 
+    /// <summary>Gets or sets until when the node is off. To the product, a clock that is ahead looks the same.</summary>
+    public DateTimeOffset DownUntil { get; set; }
+
+    public bool HasJustReturned => Now < DownUntil.AddDays(1);
+
     public string Node { get; set; } = "a";
 
     /// <summary>Gets or sets whether the cluster still runs release 448f6733.</summary>

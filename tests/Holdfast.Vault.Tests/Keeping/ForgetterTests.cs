@@ -88,6 +88,25 @@ public sealed class ForgetterTests : IAsyncLifetime
         Assert.Equal([_made[0].Time, _made[1].Time], plan.Forget.Select(one => one.Time).Order());
     }
 
+    [Fact]
+    public async Task A_vault_that_refuses_deletions_gets_no_copies_in_the_trash()
+    {
+        await using var vault = await Interleaving.OpenAsync(_other.Backend, call =>
+            call.Is(BackendOperation.Remove, VaultFileKind.Snapshot)
+                ? throw BackendErrors.ReadOnly(_other.Backend, "append-only")
+                : Task.CompletedTask
+        );
+        var forgetter = new Forgetter(vault, Decide, new StillClock(Some.Noon));
+
+        var error = await Assert.ThrowsAsync<HoldfastException>(() => forgetter.RunAsync(default));
+
+        Assert.Equal("vault.read-only", error.Code);
+        Assert.Equal(_made.Select(one => one.Id), (await LeftAsync()).Select(one => one.Id));
+
+        ForgetPlan Decide(SnapshotInventory found) =>
+            ForgetPlanner.ByName(found.Readable, [_made[0]], Some.Noon, TimeSpan.FromDays(7));
+    }
+
     private Task<IReadOnlyList<Snapshot>> LeftAsync() => SnapshotFiles.ListAsync(_other, null, default);
 
     private async Task<ForgetPlan> ForgetAsync(int turn, Func<Task> before, TimeSpan delay = default)

@@ -63,6 +63,9 @@ public sealed record WorkerAssignment
     /// <summary>Gets what has vanished from the source of a copy job, which copies it back.</summary>
     public PointSelection? CopyBack { get; init; }
 
+    /// <summary>Gets whether the node's clock may be wrong, so that no deadline in the trash counts.</summary>
+    public bool KeepsTrash { get; init; }
+
     /// <summary>Gets the later job to which a prune job leaves the prune, so that it only forgets.</summary>
     public string? PrunedBy { get; init; }
 

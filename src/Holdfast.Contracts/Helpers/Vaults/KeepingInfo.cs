@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 
 namespace Holdfast.Contracts.Helpers.Vaults;
 
@@ -81,7 +82,12 @@ public sealed record KeptLine(SnapshotLine Snapshot, IReadOnlyList<string> Reaso
 
 /// <summary>What prune did or would do.</summary>
 /// <param name="Retained">The deleted bytes that a versioned bucket keeps.</param>
-public sealed record PruneLine(bool DryRun, JsonElement Statistics, long Freed, long UnusedAfter, long Retained = 0);
+public sealed record PruneLine(bool DryRun, JsonElement Statistics, long Freed, long UnusedAfter, long Retained = 0)
+{
+    /// <summary>Gets how many snapshots a preview of emptying the trash counts as deleted.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? Trash { get; init; }
+}
 
 /// <summary>What was unlocked.</summary>
 public sealed record UnlockLine(int Removed);

@@ -49,7 +49,7 @@ public sealed record RestorePreview(
 
 public sealed record DatabasePreviewRequest(VaultTarget Vault, DatabaseWanted Database, string Target);
 
-public sealed record WorkPreviewRequest(VaultTarget Vault, VaultWork Work);
+public sealed record WorkPreviewRequest(VaultTarget Vault, VaultWork Work, Policies.PolicyClaims? Policies = null);
 
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,

@@ -1,3 +1,6 @@
+using Holdfast.Contracts.Policies;
+using Holdfast.Model.Retention;
+
 using static Holdfast.Configuration.Jobs.JobProperties;
 
 namespace Holdfast.Contracts.Jobs;
@@ -12,6 +15,12 @@ public sealed record PruneJob(
     string? MaxUnused = null
 ) : VaultJob(Vault), IWritableJob
 {
+    /// <summary>The record format that the <see cref="OverrideKeys"/> need.</summary>
+    public const int OverrideFormat = 6;
+
+    /// <summary>Gets the keys that turn off a safeguard.</summary>
+    public static IReadOnlyList<string> OverrideKeys { get; } = ["ignore-policies", "empty-trash"];
+
     public static JobKind<PruneJob> Kind { get; } =
         new(
             "prune",
@@ -28,12 +37,25 @@ public sealed record PruneJob(
                 SharedKeys.Host,
                 Text(
                     "delay",
-                    "How long snapshots removed by a prune job remain recoverable, such as 7d. The default is immediate deletion."
+                    "How long snapshots removed by a prune job remain recoverable, such as 7d. "
+                        + "The default is 7d in a policy's job, and immediate deletion in any other."
+                ),
+                Text(
+                    "ignore-policies",
+                    "Whether a prune job also removes snapshots that a policy keeps: on or off (the default)."
+                ),
+                Text(
+                    "empty-trash",
+                    "Whether a prune job deletes the trash before its deadline: on or off (the default)."
                 ),
                 Text("max-unused", "How much unused data a prune job leaves: 5% (the default), 200M or unlimited."),
             ],
             Read
         );
+
+    public bool IgnorePolicies { get; init; }
+
+    public bool EmptyTrash { get; init; }
 
     public JobOptionsWriter Write() =>
         Vault
@@ -42,7 +64,9 @@ public sealed record PruneJob(
             .Add("group-by", GroupBy)
             .Add("host", Host)
             .Add("delay", Delay)
-            .Add("max-unused", MaxUnused);
+            .Add("max-unused", MaxUnused)
+            .Add("ignore-policies", IgnorePolicies)
+            .Add("empty-trash", EmptyTrash);
 
     private static PruneJob Read(JobOptionsReader reader)
     {
@@ -52,8 +76,13 @@ public sealed record PruneJob(
             reader.Map("keep"),
             reader.Text("group-by"),
             reader.Text("host"),
-            reader.Text("delay"),
+            // Not written into the job, so that it also holds for one that was edited and waits for confirmation.
+            reader.Text("delay") ?? (reader.Has(PolicyJobKeys.Policy) ? UndoPeriod.Default : null),
             reader.Text("max-unused")
-        );
+        )
+        {
+            IgnorePolicies = reader.Switch("ignore-policies"),
+            EmptyTrash = reader.Switch("empty-trash"),
+        };
     }
 }

@@ -33,8 +33,12 @@ internal sealed class PresenceCheck
             Properties = ImmutableSortedDictionary<string, PropertyValue>.Empty,
         };
 
-        // Only the rules count. An append-only server applies them while the prune job is stopped.
-        _claims = [.. known.Claims.Select(claim => claim with { IsPaused = false, FailedTests = [] })];
+        // Only the rules count. An append-only server applies them as restic does, while the prune job is stopped.
+        _claims =
+        [
+            .. from claim in known.Claims
+            select claim with { IsPaused = false, FailedTests = [], Interval = null, Delay = null },
+        ];
     }
 
     /// <summary>Returns what a prune job records before it forgets, so that no comparison misses it.</summary>

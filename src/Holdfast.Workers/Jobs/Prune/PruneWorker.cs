@@ -61,6 +61,8 @@ internal sealed class PruneWorker(TimeProvider time) : Worker<PruneJob>(PruneJob
             return new(Completed: true, "the vault has no snapshot, so nothing was removed");
         foreach (var warning in ForgetPlanner.Warnings(plan, rules))
             Warn(warning);
+        if (assignment.KeepsTrash && !job.EmptyTrash)
+            talk.Log("The trash is kept for a day, because this node was down for long or its clock is wrong.");
         var own = ofHost with { Owner = ClusterSelection.ForRemoval(assignment, all) };
         var summary = Summarize(plan, all.Count, all.Count(ofHost.Matches) - all.Count(own.Matches));
         if (ClusterSelection.CoversOtherClusters(assignment, all))
@@ -121,6 +123,8 @@ internal sealed class PruneWorker(TimeProvider time) : Worker<PruneJob>(PruneJob
         var decisions = plan.Groups.SelectMany(group => group.Decisions);
         var pinned = decisions.Count(one => one is { Reasons.Count: 1, Snapshot.Pin: not null });
         return $"{plan.Forget.Count} of {Plural.Of(snapshots, "snapshot")} forgotten"
+            + (plan is { Forget.Count: > 0, DeleteAfter: { } end } ? $" (in the trash until {TimeText.Of(end)})" : "")
+            + (plan.Purge.Count == 0 ? "" : $", {plan.Purge.Count} deleted from the trash")
             + (pinned == 0 ? "" : $", {pinned} kept by pins")
             + (ofOtherClusters == 0 ? "" : $", {ofOtherClusters} of other clusters skipped");
     }

@@ -48,7 +48,7 @@ internal static class RetentionCalls
             helper.Time
         );
         var plan = await forgetter.PlanAsync(stop);
-        return RetentionReports.OfRun(Read(forgetter.Inventory, request.Context, helper), plan);
+        return RetentionReports.OfRun(Read(forgetter.Inventory, request.Context, helper), plan, job);
     }
 
     private static async Task<PresenceResult> CompareAsync(

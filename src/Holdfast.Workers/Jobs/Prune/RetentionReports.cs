@@ -15,11 +15,11 @@ internal static class RetentionReports
         PruneJob.Kind.Read(new JobOptionsReader(context.Job, context.Properties));
 
     /// <summary>Reports one run of a prune job.</summary>
-    public static RetentionReport OfRun(VaultRetention vault, ForgetPlan plan)
+    public static RetentionReport OfRun(VaultRetention vault, ForgetPlan plan, PruneJob job)
     {
         var judged = plan.Groups.SelectMany(group => group.Decisions).ToDictionary(one => one.Snapshot.Id);
         var points = vault.Points.Where(point => judged.ContainsKey(point.Id)).ToLookup(point => judged[point.Id].Keep);
-        return Report(points[false], points[true], alreadyDue: 0, unmanaged: []);
+        return Report(points[false], points[true], alreadyDue: 0, unmanaged: [], PruneSettings.DelayOf(job));
     }
 
     /// <summary>Compares what all prune jobs remove with a change of policies, and without it.</summary>
@@ -41,7 +41,8 @@ internal static class RetentionReports
             expiring,
             kept: own.Where(point => !expired.Contains(point.Id)),
             alreadyDue: own.Count(point => expired.Contains(point.Id) && due.Contains(point.Id)),
-            [.. after.FindUnmanaged().Select(one => Describe(vault, one, one.Points.Any(before.IsManaged)))]
+            [.. after.FindUnmanaged().Select(one => Describe(vault, one, one.Points.Any(before.IsManaged)))],
+            ShortestDelay(after, next, expiring) ?? claims.Min(claim => claim.Delay)
         );
 
         RetentionClaim WithFailedTests(RetentionClaim claim) =>
@@ -55,19 +56,34 @@ internal static class RetentionReports
     public static RetentionReport OfAcceptance(VaultRetention before, VaultRetention after, string host)
     {
         var (due, expired) = (before.FindExpired(before.Claims), after.FindExpired(after.Claims));
+        var expiring = after.Points.Where(point => expired.Contains(point.Id) && !due.Contains(point.Id)).ToList();
         return Report(
-            after.Points.Where(point => expired.Contains(point.Id) && !due.Contains(point.Id)),
+            expiring,
             kept: after.Points.Where(point => point.Host == host && !expired.Contains(point.Id)),
             alreadyDue: 0,
-            unmanaged: []
+            unmanaged: [],
+            ShortestDelay(after.PlannerFor(after.Claims), after.Claims, expiring)
         );
+    }
+
+    private static TimeSpan? ShortestDelay(
+        RetentionPlanner planner,
+        IEnumerable<RetentionClaim> claims,
+        List<RestorePoint> expiring
+    )
+    {
+        var hosts = expiring.Select(point => point.Host).ToHashSet();
+        return claims
+            .Where(claim => claim.IsActive && planner.PointsOf(claim).Any(point => hosts.Contains(point.Host)))
+            .Min(claim => claim.Delay);
     }
 
     private static RetentionReport Report(
         IEnumerable<RestorePoint> expiring,
         IEnumerable<RestorePoint> kept,
         int alreadyDue,
-        IReadOnlyList<UnmanagedHistory> unmanaged
+        IReadOnlyList<UnmanagedHistory> unmanaged,
+        TimeSpan? delay
     )
     {
         var points = expiring.Where(point => point.Type != PointType.Log).OrderByDescending(one => one.Time).ToList();
@@ -79,7 +95,10 @@ internal static class RetentionReports
             kept.Where(point => point.Type != PointType.Log).Min(point => (DateTimeOffset?)point.Time),
             [.. points.Take(RetentionReport.MaxListed).Select(one => new ExpiringSnapshot(one.Id, one.Time, one.Host))],
             unmanaged
-        );
+        )
+        {
+            UndoSeconds = delay?.TotalSeconds,
+        };
     }
 
     private static UnmanagedHistory Describe(VaultRetention vault, History history, bool wasManaged)

@@ -1,3 +1,4 @@
+using Holdfast.Cluster.Jobs;
 using Holdfast.Contracts.DisasterRecovery;
 using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Jobs;
@@ -65,24 +66,15 @@ internal sealed class VaultRetention
     /// <exception cref="HoldfastException"><c>forget.removes-all</c>, or a code for a key that is invalid.</exception>
     public ForgetPlan Plan(PruneJob job)
     {
-        var (rules, delay) = (KeepText.Read(job.Keep) with { Zone = _zone }, PruneSettings.DelayOf(job));
-        var planner = PlannerFor(Claims);
-        if (Claims.FirstOrDefault(claim => claim.Policy is not null && claim.PruneJob == _context.Job) is { } own)
-            return ForgetPlanner.Of([.. planner.Plan(own).Select(ToGroup)], _all, Own.Owner, rules, _now, delay);
-
-        // A one-time job stands for a command that an administrator has previewed.
-        var isCommand = _context.Properties.ContainsKey("remove-after");
-        var filter = Own with { Hosts = job.Host is { } host ? [host] : [] };
-        var grouping = PruneSettings.GroupingOf(job);
-        return DatabaseForget.ByRules(
-            _all,
-            filter,
-            grouping,
-            rules,
-            _now,
-            delay,
-            isCommand ? null : planner.WhyKeptByPolicy
-        );
+        var delay = PruneSettings.DelayOf(job);
+        var dueUntil =
+            job.EmptyTrash ? DateTimeOffset.MaxValue
+            : _context.KeepsTrash ? DateTimeOffset.MinValue
+            : _context.Run == JobRun.IdOf(_context.Due)
+                ? UndoPeriod.DueAt(_now, delay, _context.FindZone() ?? TimeZoneInfo.Utc)
+            : _now;
+        var trash = _all.Where(snapshot => Own.Owner?.IsOfOtherCluster(snapshot) != true);
+        return PlanByRules(job, delay) with { Purge = ForgetPlanner.Due(trash, dueUntil) };
     }
 
     /// <summary>Decides what the expiry of an unmanaged history forgets. It spares what is held or in use.</summary>
@@ -101,6 +93,19 @@ internal sealed class VaultRetention
 
         var chosen = history.Points.Where(point => point.Time <= until && !KeepPlanner.HoldsOn(point).Any());
         return ForgetPlanner.ByName([], [.. chosen.Select(point => this[point])], _now, delay);
+    }
+
+    private ForgetPlan PlanByRules(PruneJob job, TimeSpan delay)
+    {
+        var own = Claims.FirstOrDefault(claim => claim.PruneJob == _context.Job);
+        var rules = KeepText.Read(job.Keep) with { Zone = _zone, Interval = own?.Interval };
+        if (own?.Policy is not null)
+            return ForgetPlanner.Of([.. PlannerFor(Claims).Plan(own).Select(ToGroup)], [], null, rules, _now, delay);
+
+        var filter = Own with { Hosts = job.Host is { } host ? [host] : [] };
+        var policies = new PolicyClaims(Claims, _context.Cluster, _context.Predecessors, _context.Forks);
+        var guard = job.IgnorePolicies ? null : PolicyGuard.For(policies, _all, _now, _zone);
+        return DatabaseForget.ByRules(_all, filter, PruneSettings.GroupingOf(job), rules, _now, delay, guard);
     }
 
     private ForgetGroup ToGroup(PointGroup group) =>

@@ -105,10 +105,7 @@ function Editor({ name, start, back }: { name: string | null; start: Policy; bac
         <ConfirmDialog title={`Apply ${policy.name} and expire snapshots?`} verb="Apply" danger
           onConfirm={() => save(asking.backUp)} onClose={() => setAsking(null)}>
           <ExpirySummary reports={losses} />
-          <Text size="sm">
-            The next prune removes them.{' '}
-            {policy.retention?.delay ? `The undo period is ${policy.retention.delay}.` : 'There is no undo period.'}
-          </Text>
+          <Text size="sm">The next prune removes them.</Text>
         </ConfirmDialog>
       )}
       {may && (

@@ -43,8 +43,8 @@ export function PolicyRetentionFields({ policy, problemOf, onChange }: Props) {
         />
         <TextInput
           label="Undo period"
-          description="How long expired snapshots can be recovered, such as 7d."
-          placeholder="none"
+          description="How long expired snapshots can be recovered. Enter 0s for none."
+          placeholder="7d"
           {...bind('retention.delay', delay)}
         />
       </SimpleGrid>

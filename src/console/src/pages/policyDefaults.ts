@@ -1,5 +1,6 @@
 import type { Policy, Vault } from '../api/management';
 import { duration } from '../parts/format';
+import { undoPeriodOf } from '../parts/retention/defaultRetention';
 import { describeSchedule } from '../parts/schedule';
 import { browserZone } from '../parts/timeZone';
 import { changed, emptyPolicy } from './policyDraft';
@@ -67,7 +68,8 @@ export function optionsInWords({ name, retention, rpoSeconds }: Policy): string 
     within && `all backups of the last ${within}`,
     counted.length > 0 && `${counted.join(', ')} backups`,
   ].filter(Boolean);
-  const undo = retention?.delay ? ` after an undo period of ${retention.delay}` : '';
+  const period = undoPeriodOf(retention);
+  const undo = period ? ` after an undo period of ${period}` : '';
   const keeps = kept.length > 0 ? `${kept.join(' and ')}, and deletes the others${undo}` : 'all backups';
   const alert = rpoSeconds ? ` It alerts when the newest is older than ${duration(rpoSeconds)}.` : '';
   return `${name ? `Policy ${name}` : 'The policy'} keeps ${keeps}.${alert}`;

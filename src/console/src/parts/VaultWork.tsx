@@ -1,4 +1,4 @@
-import { Button, Group, Modal, MultiSelect, Radio, Select, Stack, Text, TextInput } from '@mantine/core';
+import { Button, Checkbox, Group, Modal, MultiSelect, Radio, Select, Stack, Text, TextInput } from '@mantine/core';
 import { useState, type ReactNode } from 'react';
 import { executed, useSecondPerson } from '../api/acts';
 import { path } from '../api/client';
@@ -16,10 +16,12 @@ import { ProblemNote } from './ProblemNote';
 import { go } from './router';
 import { told } from './told';
 
-type Work = 'check' | 'prune' | 'forget' | 'copy' | 'repair';
+type Work = 'check' | 'prune' | 'forget' | 'empty-trash' | 'copy' | 'repair';
 
-const names: Record<Work, string> = { check: 'Check…', prune: 'Prune…', forget: 'Apply retention…', copy: 'Copy from a vault…', repair: 'Repair…' };
-const dialogs: Record<Work, (props: { vault: string; onClose: () => void }) => ReactNode> = { check: CheckDialog, prune: PruneDialog, forget: ForgetDialog, copy: CopyDialog, repair: RepairDialog };
+const names: Record<Work, string> = { check: 'Check…', prune: 'Prune…', forget: 'Apply retention…',
+  'empty-trash': 'Empty trash…', copy: 'Copy from a vault…', repair: 'Repair…' };
+const dialogs: Record<Work, (props: { vault: string; onClose: () => void }) => ReactNode> = { check: CheckDialog, prune: PruneDialog, forget: ForgetDialog,
+  'empty-trash': EmptyTrashDialog, copy: CopyDialog, repair: RepairDialog };
 
 /** What keeps a vault in order and takes its time: each is a job of its own, whose run is shown when it began. */
 export function VaultWork({ vault }: { vault: string }) {
@@ -137,16 +139,33 @@ function PruneDialog({ vault, onClose }: { vault: string; onClose: () => void })
   );
 }
 
+function EmptyTrashDialog({ vault, onClose }: { vault: string; onClose: () => void }) {
+  return (
+    <WorkDialog vault={vault} what="empty-trash" title={`Empty the trash of ${vault}`} verb="Delete" rehearsed danger
+      body={{}} onClose={onClose}>
+      <Text size="sm">Deletes expired snapshots before their undo period ends, and frees their space.</Text>
+    </WorkDialog>
+  );
+}
+
 const rules = ['last', 'daily', 'weekly', 'monthly', 'yearly'];
 
 function ForgetDialog({ vault, onClose }: { vault: string; onClose: () => void }) {
   const [keep, setKeep] = useState<Record<string, string>>({});
   const [host, setHost] = useState('');
   const [delay, setDelay] = useState('7d');
+  const [ignorePolicies, setIgnorePolicies] = useState(false);
   const given = Object.fromEntries(Object.entries(keep).filter(([, text]) => text.trim() !== ''));
   return (
-    <WorkDialog vault={vault} what="forget" title={`Apply retention to ${vault}`} verb="Forget" rehearsed danger body={Object.keys(given).length > 0 ? { keep: given, host: host.trim() || null, delay } : null} onClose={onClose}>
-      <Text size="sm">The rules apply to each host and set of paths. All other snapshots are forgotten unless they are on legal hold. Policies apply their own retention automatically.</Text>
+    <WorkDialog vault={vault} what="forget" title={`Apply retention to ${vault}`} verb="Forget" rehearsed danger
+      body={Object.keys(given).length > 0 ? { keep: given, host: host.trim() || null, delay, ignorePolicies } : null}
+      onClose={onClose}>
+      <Text size="sm">
+        The rules apply to each host and set of paths. All other snapshots are forgotten unless they are on legal hold,
+        or a policy keeps them.
+      </Text>
+      <Checkbox label="Also forget snapshots that a policy keeps" checked={ignorePolicies}
+        onChange={event => setIgnorePolicies(event.currentTarget.checked)} />
       <Group gap="xs" align="flex-end">{rules.map(rule => <TextInput key={rule} label={`Keep ${rule}`} inputMode="numeric" w={110} value={keep[rule] ?? ''} onChange={event => setKeep({ ...keep, [rule]: event.currentTarget.value })} />)}</Group>
       <Group gap="xs" align="flex-end">
         <TextInput label="Host" placeholder="all hosts" value={host} onChange={event => setHost(event.currentTarget.value)} spellCheck={false} />

@@ -5,6 +5,7 @@ import { DialogButton } from '../DialogButton';
 import { Facts } from '../Facts';
 import { duration } from '../format';
 import { Panel } from '../Panel';
+import { undoPeriodOf } from '../retention/defaultRetention';
 import { Link } from '../router';
 import { scheduleInWords } from '../schedule';
 import { AddCopyDialog } from './AddCopyDialog';
@@ -26,6 +27,9 @@ function vaultLinks(names: string[] = []) {
 export function PolicySummary({ policy }: { policy: Policy }) {
   const { schedule, retention } = policy;
   const rules = Object.entries(retention?.keep ?? {}).map(([rule, amount]) => `${rule} ${amount}`);
+  const ownPeriods = (policy.copies ?? [])
+    .filter((copy) => copy.retention)
+    .map((copy) => `${undoPeriodOf(copy.retention) ?? 'none'} in ${copy.vault}`);
   const addCopy = !policy.fleet?.length && (
     <DialogButton needs="PUT /policies/{name}" dialog={(onClose) => <AddCopyDialog {...{ policy, onClose }} />}>
       Add a copy…
@@ -39,7 +43,7 @@ export function PolicySummary({ policy }: { policy: Policy }) {
           ['Vaults', vaultLinks(policy.vaults)],
           ['Copies', vaultLinks(policy.copies?.map(({ vault }) => vault))],
           ['Retention', rules.length > 0 ? `Keep ${rules.join(', ')}` : 'Keep all backups'],
-          ['Undo period', retention?.delay],
+          ['Undo period', [undoPeriodOf(retention) ?? 'None', ...ownPeriods].join('; ')],
           ['RPO', duration(policy.rpoSeconds)],
         ]}
       />

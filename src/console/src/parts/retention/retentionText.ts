@@ -1,11 +1,11 @@
 import type { RetentionReport, UnmanagedHistory } from '../../api/policies';
-import { count, moment, some } from '../format';
+import { count, duration, moment, some } from '../format';
 
 export const isLoss = ({ restorePoints, logSnapshots }: RetentionReport) => restorePoints + logSnapshots > 0;
 
 /** A headline and its details for what expires in one vault. */
 export function describeExpiry(report: RetentionReport): { title: string; details: string[] } {
-  const { vault, restorePoints, logSnapshots, alreadyDue, oldestKept } = report;
+  const { vault, restorePoints, logSnapshots, alreadyDue, oldestKept, undoSeconds } = report;
   const points = restorePoints === 0 ? 'No restore point' : count(restorePoints, 'restore point');
   return {
     title: `${points} will expire in vault ${vault}`,
@@ -13,6 +13,8 @@ export function describeExpiry(report: RetentionReport): { title: string; detail
       !!oldestKept && `The oldest restore point that stays is from ${moment(oldestKept, true)}.`,
       logSnapshots > 0 && `${count(logSnapshots, 'log snapshot')} will expire.`,
       alreadyDue > 0 && `${count(alreadyDue, 'other restore point is', 'other restore points are')} due already.`,
+      isLoss(report) && undoSeconds === 0 && 'There is no undo period.',
+      isLoss(report) && !!undoSeconds && `The undo period is ${duration(undoSeconds)}.`,
     ].filter((text) => text !== false),
   };
 }
