@@ -56,6 +56,7 @@ public sealed record FleetSnapshotList(IReadOnlyList<FleetSnapshot> Snapshots);
 /// <param name="Expired">Whether retention no longer keeps it.</param>
 /// <param name="Unmanaged">Whether it never expires, because its job is gone or unknown.</param>
 /// <param name="AddedBytes">The data that it added to the vault, as the machine claims.</param>
+/// <param name="UndoSeconds">How long it stays after a prune has found it expired.</param>
 public sealed record FleetSnapshot(
     string Id,
     DateTimeOffset Arrived,
@@ -67,7 +68,8 @@ public sealed record FleetSnapshot(
     bool Expired = false,
     bool Unmanaged = false,
     long? AddedBytes = null,
-    bool Suspect = false
+    bool Suspect = false,
+    double UndoSeconds = 0
 );
 
 /// <param name="DisplayPath">The directory as its machine writes it, such as C:\Users.</param>

@@ -77,6 +77,7 @@ internal sealed class SnapshotBrowser(VaultOpener vaults)
                 Damaged = arrival.IsDamaged,
                 Suspect = SuspectArrivals.IsSuspect(machine.Record, arrival),
                 Expired = expired.Contains(arrival.Id),
+                UndoSeconds = ArrivalRetention.UndoPeriodOf(arrival, jobs).TotalSeconds,
                 Unmanaged = ArrivalRetention.IsUnmanaged(arrival, jobs),
             };
             try

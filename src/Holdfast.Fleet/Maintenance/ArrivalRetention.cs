@@ -42,6 +42,9 @@ internal static class ArrivalRetention
         return expired.FindAll(arrival => !(arrival.State is null && arrival.Time >= oldestBase));
     }
 
+    public static TimeSpan UndoPeriodOf(Arrival arrival, IReadOnlyList<ScheduledJob> jobs) =>
+        JobsOf(arrival.Run?.Job, jobs).Select(job => job.Delay).DefaultIfEmpty().Max();
+
     /// <summary>Whether the undo period of an expired snapshot is over.</summary>
     /// <param name="since">When a prune first found it expired.</param>
     public static bool IsDue(Arrival arrival, IReadOnlyList<ScheduledJob> jobs, DateTimeOffset since, DateTimeOffset now) =>

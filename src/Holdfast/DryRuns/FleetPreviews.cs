@@ -65,7 +65,12 @@ internal static class FleetPreviews
     public static async Task<string[]> PruneAsync(NodeApiClient agent, string name, CancellationToken stop)
     {
         var all = (await agent.CallAsync(FleetApi.ListSnapshots.At(name), stop)).Snapshots;
-        var expired = all.Where(one => one.Expired).Select(one => $"{one.Id[..8]} {Phrases.Instant(one.Arrived)}");
+        var expired =
+            from one in all
+            where one.Expired
+            let period = Durations.Format(TimeSpan.FromSeconds(one.UndoSeconds))
+            select $"{one.Id[..8]} {Phrases.Instant(one.Arrived)}"
+                + (one.UndoSeconds > 0 ? $", once it has been expired for {period}" : "");
         return
         [
             $"Would delete the data that no snapshot of machine {name} needs, and its expired off-site copies.",

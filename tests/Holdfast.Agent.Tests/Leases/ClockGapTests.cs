@@ -5,7 +5,7 @@ namespace Holdfast.Agent.Tests.Leases;
 [Tier(Tier.Quick), Area(Area.Backup)]
 public sealed class ClockGapTests : IDisposable
 {
-    private readonly TempFolder _state = new();
+    private readonly TempDirectory _state = new();
     private readonly Clock _clock = new();
 
     public void Dispose() => _state.Dispose();

@@ -66,7 +66,7 @@ public sealed class PolicyHistoryTests(DevService dev) : IClassFixture<DevServic
     public async Task The_rules_of_a_command_spare_what_a_policy_keeps_unless_told_otherwise()
     {
         var alias = Directory.CreateSymbolicLink(Path.Join(_vault.Folder, "alias"), _vault.Location).FullName;
-        string[] forget = ["vault", "forget", "--keep-last", "1", "--password-file", _vault.PasswordFile, "--vault"];
+        string[] forget = ["vault", "forget", "--keep-last", "1", "--password-file", _vault.Key, "--vault"];
         var rules = new { keep = new { last = "1" }, dryRun = true };
 
         Assert.Contains($"kept by policy {_name}", await RunAsync([.. forget, _vault.Location]));

@@ -18,7 +18,7 @@ public sealed class KnownVault : IAsyncDisposable
 
     public string Location => Path.Combine(Folder, "vault");
 
-    private string Key => Path.Combine(Folder, "key");
+    public string Key => Path.Combine(Folder, "key");
 
     public static async Task<KnownVault> CreateAsync(DevService dev, string name)
     {

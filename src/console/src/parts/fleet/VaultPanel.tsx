@@ -28,7 +28,7 @@ export function VaultPanel({ machine, vault }: { machine: FleetMachine; vault: F
     title: `Prune the vault of ${machine.name}`,
     verb: 'Prune',
     danger: true,
-    children: <Text size="sm">This deletes the snapshots that the retention of its policies no longer keeps.</Text>,
+    children: <Text size="sm">This deletes the expired snapshots whose undo period is over.</Text>,
   };
   return (
     <>
