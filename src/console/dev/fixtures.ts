@@ -121,8 +121,8 @@ export const things: Thing[] = [
 ];
 
 export const snapshots: SnapshotRow[] = [
-  { id: '3fa95c21', vault: 'main', status: 'ok', vaultUnreachable: false, name: '/home on b', type: 'incremental', consistency: 'live', safetyCopy: false, lacksData: false, machine: false, databaseBackup: null, volumes: [], deltaBytes: 0.4 * GiB, usedBytes: 12 * GiB, sharedVolumes: [], proof: { state: 'passed', at: ago(40000), bootRun: null }, taken: ago(41000), host: 'b', node: 'b', operation: null, thing: null, paths: ['/home'], tags: ['home-nightly'] },
-  { id: '11bc0a77', vault: 'main', status: 'ok', vaultUnreachable: false, name: 'volume data', type: 'full', consistency: 'crash', safetyCopy: false, lacksData: false, machine: false, databaseBackup: null, volumes: [], deltaBytes: 40 * GiB, usedBytes: 40 * GiB, sharedVolumes: ['data'], proof: null, taken: ago(127000), host: 'a', node: 'a', operation: null, thing: null, paths: ['/srv/data'], tags: [] },
+  { id: '3fa95c21', vault: 'main', status: 'ok', vaultUnreachable: false, name: '/home on b', type: 'incremental', consistency: 'live', safetyCopy: false, lacksData: false, suspect: false, machine: false, databaseBackup: null, volumes: [], deltaBytes: 0.4 * GiB, usedBytes: 12 * GiB, sharedVolumes: [], proof: { state: 'passed', at: ago(40000), bootRun: null }, taken: ago(41000), host: 'b', node: 'b', operation: null, thing: null, paths: ['/home'], tags: ['home-nightly'] },
+  { id: '11bc0a77', vault: 'main', status: 'ok', vaultUnreachable: false, name: 'volume data', type: 'full', consistency: 'crash', safetyCopy: false, lacksData: false, suspect: false, machine: false, databaseBackup: null, volumes: [], deltaBytes: 40 * GiB, usedBytes: 40 * GiB, sharedVolumes: ['data'], proof: null, taken: ago(127000), host: 'a', node: 'a', operation: null, thing: null, paths: ['/srv/data'], tags: [] },
 ];
 
 export const machine: MachineDetail = {
