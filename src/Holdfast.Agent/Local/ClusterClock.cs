@@ -37,7 +37,9 @@ internal sealed class ClusterClock(TimeProvider system, INodeClock clock, ClockG
 
     /// <summary>Gets that this node has just returned from a long shutdown, or started with a wrong clock.</summary>
     public string? Gap =>
-        gaps?.IsRecent == true ? "was down for over a day, or its clock is ahead, so it keeps the trash for a day" : null;
+        gaps?.IsRecent == true
+            ? "was down for over a day, or its clock is ahead, so it keeps the trash for a day"
+            : null;
 
     /// <summary>Gets what an administrator should know of this clock. Other nodes can confirm it after a gap.</summary>
     public string? Problem => Skew ?? (Read().Peers.Count == 0 ? Step ?? Gap : null);

@@ -167,7 +167,10 @@ internal sealed class NodeLook(
         {
             VaultWorkKind.Forget => CallAsync(
                 PreviewHelpers.PreviewForget,
-                request with { Policies = RetentionScope.PoliciesIn(view(), Vault.Location) }
+                request with
+                {
+                    Policies = RetentionScope.PoliciesIn(view(), Vault.Location),
+                }
             ),
             VaultWorkKind.Prune => CallAsync(PreviewHelpers.PreviewPrune, request),
             VaultWorkKind.Seed => CallAsync(PreviewHelpers.PreviewSeed, request),

@@ -104,7 +104,10 @@ public static class RoleEffects
         if (change.Action != "create")
         {
             // A change also reaches a run that was approved and is still queued.
-            var changesRules = Changes("keep") || Changes("delay") || Changes("group-by")
+            var changesRules =
+                Changes("keep")
+                || Changes("delay")
+                || Changes("group-by")
                 || PruneJob.OverrideKeys.Any(key => Changes(key));
             return (resource.Text("run") == "prune" && changesRules) || Changes(Policies.PolicyJobKeys.Adopted)
                 ? impact with

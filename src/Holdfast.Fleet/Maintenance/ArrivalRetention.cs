@@ -47,7 +47,12 @@ internal static class ArrivalRetention
 
     /// <summary>Whether the undo period of an expired snapshot is over.</summary>
     /// <param name="since">When a prune first found it expired.</param>
-    public static bool IsDue(Arrival arrival, IReadOnlyList<ScheduledJob> jobs, DateTimeOffset since, DateTimeOffset now) =>
+    public static bool IsDue(
+        Arrival arrival,
+        IReadOnlyList<ScheduledJob> jobs,
+        DateTimeOffset since,
+        DateTimeOffset now
+    ) =>
         JobsOf(arrival.Run?.Job, jobs)
             .TrueForAll(job => since + job.Delay <= UndoPeriod.DueAt(now, job.Delay, job.Prune.Zone));
 

@@ -138,7 +138,9 @@ internal sealed class OffsiteMaintenance(FleetServices fleet, Machine machine, J
         }
 
         var expired = plan.Expired(stamps, present);
-        expired.IntersectWith(new ExpiryLedger(fleet, machine).FindDue(target.Location, plan.Unkept(stamps), plan.Jobs));
+        expired.IntersectWith(
+            new ExpiryLedger(fleet, machine).FindDue(target.Location, plan.Unkept(stamps), plan.Jobs)
+        );
         var removable = copies
             .Where(copy => expired.Contains(copy.LastingId) && !copy.IsHeld() && copy.Pin is null)
             .ToList();

@@ -45,11 +45,7 @@ internal sealed class OffsitePlan(
     /// </summary>
     /// <param name="onServer">A vault without rules of its own would get these again.</param>
     public HashSet<string> Expired(IEnumerable<Arrival> stamps, IReadOnlySet<string> onServer) =>
-        [
-            .. Unkept(stamps)
-                .Where(one => HasOwnRules(one) || !onServer.Contains(one.Id))
-                .Select(one => one.Id),
-        ];
+        [.. Unkept(stamps).Where(one => HasOwnRules(one) || !onServer.Contains(one.Id)).Select(one => one.Id)];
 
     /// <summary>Returns the copies that the rules no longer keep, whether or not the server has them.</summary>
     public IReadOnlyList<Arrival> Unkept(IEnumerable<Arrival> stamps) => ExpiredAmong(Reported(stamps));

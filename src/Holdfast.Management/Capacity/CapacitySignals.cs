@@ -69,7 +69,8 @@ internal static class CapacitySignals
             return ($"fleet-quota:{machine}", $"The quota of machine {machine}", $"Raise its quota, or {Reduce}");
         }
 
-        var hint = "Enlarge its storage, or reduce retention and prune. "
+        var hint =
+            "Enlarge its storage, or reduce retention and prune. "
             + $"'holdfast vault empty-trash --vault {vault.Name}' frees the space of expired snapshots at once.";
         return ($"vault:{vault.Name}", $"Vault {vault.Name}", hint);
     }

@@ -16,9 +16,11 @@ public static class RetentionText
         var oldest = report.OldestKept is { } time ? $" The oldest one that stays is from {Words.Time(time)}." : "";
         var points = report.RestorePoints == 0 ? "no restore point" : Plural.Of(report.RestorePoints, "restore point");
         return $"The next prune of vault {report.Vault} will remove {points}{logs}.{due}{oldest}"
-            + (report is { UndoSeconds: { } seconds } && report.RestorePoints + report.LogSnapshots > 0
-                ? $" {Undo(TimeSpan.FromSeconds(seconds))}"
-                : "");
+            + (
+                report is { UndoSeconds: { } seconds } && report.RestorePoints + report.LogSnapshots > 0
+                    ? $" {Undo(TimeSpan.FromSeconds(seconds))}"
+                    : ""
+            );
     }
 
     public static string Undo(TimeSpan period) =>

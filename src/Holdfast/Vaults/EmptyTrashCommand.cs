@@ -55,7 +55,8 @@ internal static class EmptyTrashCommand
             Forgetter Forgetting(Func<Snapshot, bool> isChosen) =>
                 new(
                     vault.Repository,
-                    found => new([], [], ForgetPlanner.Due(found.Readable.Where(isChosen), DateTimeOffset.MaxValue), null),
+                    found =>
+                        new([], [], ForgetPlanner.Due(found.Readable.Where(isChosen), DateTimeOffset.MaxValue), null),
                     run.Surroundings.Time
                 );
         }

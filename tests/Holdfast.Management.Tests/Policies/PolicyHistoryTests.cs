@@ -59,7 +59,9 @@ public sealed class PolicyHistoryTests(DevService dev) : IClassFixture<DevServic
         var preview = await dev.Admin.PostAsync($"vaults/{_name}/empty-trash", new { dryRun = true });
         Assert.Equal(2, preview.GetProperty("figures").GetProperty("purged").GetInt32());
         await dev.Admin.PostAsync($"vaults/{_name}/empty-trash", new { });
-        await Wait.AssertAsync(() => Task.FromResult(Assert.Single(Directory.GetFiles($"{_vault.Location}/snapshots"))));
+        await Wait.AssertAsync(() =>
+            Task.FromResult(Assert.Single(Directory.GetFiles($"{_vault.Location}/snapshots")))
+        );
     }
 
     [Fact]

@@ -7,7 +7,13 @@ namespace Holdfast.Simulation.Protection.Checks;
 internal sealed class RetentionChecks(World world, Record record)
 {
     /// <summary>Checks what a policy's prune job is about to remove.</summary>
-    public void CheckPrune(string? policy, MemoryVault vault, HashSet<string> forgotten, HashSet<string> purged, DateTimeOffset? trashUntil)
+    public void CheckPrune(
+        string? policy,
+        MemoryVault vault,
+        HashSet<string> forgotten,
+        HashSet<string> purged,
+        DateTimeOffset? trashUntil
+    )
     {
         if (world.RunsRelease || world.Registered[vault.Name] != vault)
             return;
@@ -151,7 +157,11 @@ internal sealed class RetentionChecks(World world, Record record)
         var kept = counted[false]
             .OrderByDescending(backup => backup.Time)
             .GroupBy(backup => backup.Generation)
-            .SelectMany(chain => custody.Keep.Select([.. chain]).Concat(custody.Keep.SelectAcrossGaps([.. chain], custody.Policy.Schedule)))
+            .SelectMany(chain =>
+                custody
+                    .Keep.Select([.. chain])
+                    .Concat(custody.Keep.SelectAcrossGaps([.. chain], custody.Policy.Schedule))
+            )
             .Concat(counted[true]);
         if (kept.FirstOrDefault(backup => forgotten.Contains(backup.Id) && custody.Owns(backup)) is { } lost)
             throw new ViolationException(

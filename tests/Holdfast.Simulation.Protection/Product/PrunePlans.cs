@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Holdfast.Agent.Jobs;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Planning;
+using Holdfast.Configuration;
 using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Model.Retention;
@@ -52,7 +53,10 @@ internal sealed class PrunePlans(World world, Mistake mistake)
         if (asRelease || mistake == Mistake.PruneIgnoresOtherPolicies)
             assignment = assignment with { Claims = null };
         if (mistake == Mistake.WithinCountsGaps)
-            assignment = assignment with { Claims = assignment.Claims?.Select(one => one with { Interval = null }).ToList() };
+            assignment = assignment with
+            {
+                Claims = assignment.Claims?.Select(one => one with { Interval = null }).ToList(),
+            };
         var options = (PruneJob)job.Options;
         if (asRelease || mistake == Mistake.NoDefaultUndo)
             options = options with { Delay = job.Resource.Text("delay") };

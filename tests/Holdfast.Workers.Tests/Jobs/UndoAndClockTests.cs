@@ -39,7 +39,11 @@ public sealed class UndoAndClockTests
     [InlineData(true, "policy=gold delay=12h", "files-1")]
     [InlineData(false, "policy=gold", "files-1")]
     [InlineData(false, "empty-trash=on", "files-1 files-2 files-3")]
-    public void A_scheduled_prune_empties_the_trash_on_the_day_of_the_deadline(bool isScheduled, string keys, string ids)
+    public void A_scheduled_prune_empties_the_trash_on_the_day_of_the_deadline(
+        bool isScheduled,
+        string keys,
+        string ids
+    )
     {
         var job = JobOf(LastOne, keys) with { Run = isScheduled ? JobRun.IdOf(TimeOf(Today)) : "manual" };
         var held = Files(4) with { Tags = [ReservedTags.Hold] };
@@ -112,9 +116,13 @@ public sealed class UndoAndClockTests
         };
 
     private static Snapshot InTrash(Snapshot snapshot, int hours) =>
-        snapshot with { Tags = [.. snapshot.Tags, ReservedTags.DeleteAfter(TimeOf(Today).AddHours(hours))] };
+        snapshot with
+        {
+            Tags = [.. snapshot.Tags, ReservedTags.DeleteAfter(TimeOf(Today).AddHours(hours))],
+        };
 
-    private static VaultRetention Read(WorkerAssignment job, Snapshot[] all) => new(all, job, job.Due, TimeZoneInfo.Utc);
+    private static VaultRetention Read(WorkerAssignment job, Snapshot[] all) =>
+        new(all, job, job.Due, TimeZoneInfo.Utc);
 
     private static ForgetPlan Plan(WorkerAssignment job, Snapshot[] all) =>
         Read(job, all).Plan(RetentionReports.JobOf(job));

@@ -1,6 +1,5 @@
 using Holdfast.Contracts.Policies;
 using Holdfast.Model.Retention;
-
 using static Holdfast.Configuration.Jobs.JobProperties;
 
 namespace Holdfast.Contracts.Jobs;

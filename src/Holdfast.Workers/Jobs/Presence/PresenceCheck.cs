@@ -37,7 +37,13 @@ internal sealed class PresenceCheck
         _claims =
         [
             .. from claim in known.Claims
-            select claim with { IsPaused = false, FailedTests = [], Interval = null, Delay = null },
+            select claim with
+            {
+                IsPaused = false,
+                FailedTests = [],
+                Interval = null,
+                Delay = null,
+            },
         ];
     }
 
