@@ -19,6 +19,22 @@ public sealed class WaitTests
     }
 
     [Fact]
+    public async Task A_deletion_whose_service_is_not_confirmed_as_released_exits_with_5()
+    {
+        const string Declaration = "web: { resources: { app: { type: service, service: nginx } } }";
+        var detail = Samples.Detail(Samples.Role()).Replace("web: {}", Declaration, StringComparison.Ordinal);
+        await using var agent = await FakeAgent.StartAsync();
+        agent.On("GET /v1/roles/web", detail).On("DELETE /v1/roles/web", """{"message":"It is being deleted."}""");
+        agent.Stream("GET /v1/watch", [Samples.StatusOf("")], stay: true);
+        agent.Refuse("POST /v1/services/inspect", 503, "node.unreachable");
+
+        var ran = await agent.RunAsync("role", "delete", "web", "--yes", "--wait");
+
+        Assert.Contains("Role web is deleted, but", ran.Error, StringComparison.Ordinal);
+        Assert.Equal(5, ran.Exit);
+    }
+
+    [Fact]
     public async Task A_program_that_exits_while_it_settles_fails_the_wait()
     {
         var settling = Samples.Role(epoch: "1.4").Insert(1, "\"settling\":true,");

@@ -24,7 +24,7 @@ internal static class DeletionWait
             select new ServiceRequest(resource.RequiredText("service"), role.Summary.PossibleOwners);
         foreach (var service in services)
         {
-            while (await FindGatesAsync(run, service, stop) is [_, ..] nodes)
+            while (await FindGatesAsync(run, name, service, stop) is [_, ..] nodes)
             {
                 if (time.GetElapsedTime(begun) > limit)
                     throw new WaitTimeoutException(
@@ -42,6 +42,7 @@ internal static class DeletionWait
 
     private static async Task<IReadOnlyList<string>?> FindGatesAsync(
         Invocation run,
+        string role,
         ServiceRequest service,
         CancellationToken stop
     )
@@ -50,9 +51,21 @@ internal static class DeletionWait
         {
             return (await run.Agent.CallAsync(ServiceApi.Inspect, service, stop)).GatedOn;
         }
+        catch (HoldfastException error) when (error.Kind == ErrorKind.Unavailable)
+        {
+            throw new HoldfastException(
+                error.Kind,
+                error.Code,
+                $"Role {role} is deleted, but not every node has confirmed that {service.Service} can be started by "
+                    + $"hand. {error.Message}",
+                "A node that is down releases the service when it returns.",
+                error
+            );
+        }
         catch (HoldfastException error)
         {
-            run.Report.Warn($"A node that is down releases {service.Service} when it returns. {error.Message}");
+            // The service is not installed, or belongs to another role now, so there is nothing to wait for.
+            run.Report.Warn(error.Message);
             return null;
         }
     }
