@@ -116,6 +116,18 @@ public sealed partial class RebuildTests
     }
 
     [Fact]
+    public void A_new_device_need_not_have_the_file_system_of_the_lost_one()
+    {
+        var lost = Backup.ToView().Roles[new("files")].Value;
+        var record = DataWrites.Put(DataRecords.Expect(lost.Name, lost.Resources[0], DataKind.FileSystem, "lost"));
+        var backup = Backup with { Records = Backup.Records.Add(record.Key, record.Value!.Value) };
+
+        var rebuilt = ViewOf(Restore(new ConfigurationMapper(Mapping).Map(backup, null), Empty));
+
+        Assert.Null(rebuilt.ExpectedData(lost.Name, Mapped("files").Resources[0]));
+    }
+
+    [Fact]
     public void A_cluster_with_other_roles_refuses_the_backup() =>
         Assert.Equal(
             "restore.not-empty",

@@ -107,6 +107,7 @@ internal sealed class Declaring(NodeName self, ClusterOperations operations, ILe
         List<string> warnings = [.. declared.Warnings.Select(warning => warning.ToString()), .. declared.Roles.SelectMany(syncs.Warnings)];
         warnings.AddRange([.. notes, .. changed.SelectMany(role => DatabaseChanges.Warnings(role.Before, role.After, view))]);
         warnings.AddRange(changed.SelectMany(role => PruneScope.Warnings(role.After, after.Values)));
+        warnings.AddRange(changed.SelectMany(role => DeviceChanges.Warnings(role.After, view)));
         foreach (var role in changed)
             warnings.AddRange(SyncMemberships.Warnings(role.Before, role.After, operations.Format));
         return new ApplyResponse(
@@ -174,6 +175,9 @@ internal sealed class Declaring(NodeName self, ClusterOperations operations, ILe
                 problems.AddRange(await type.CheckOnNodeAsync(role, resource, context, cancellationToken));
                 problems.AddRange(CommandCheck.Probes(role, resource, self));
             }
+
+            if (view.MayOwn(role, self))
+                problems.AddRange(await DeviceChanges.CheckOnNodeAsync(role, view, self, cancellationToken));
         }
 
         problems.AddRange(await DeviceRelations.CheckOnNodeAsync(roles.Where(role => view.MayOwn(role, self)), roles, view, cancellationToken));

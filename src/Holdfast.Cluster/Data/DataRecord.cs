@@ -17,7 +17,8 @@ public sealed record DataRecord
     public required DataKind Kind { get; init; }
 
     /// <summary>
-    /// Gets the configured device or path. The record does not apply while the resource names another.
+    /// Gets the configured device or path. The record of a disk follows it to another device. Any other record does not
+    /// apply while the resource names another path.
     /// </summary>
     public required string Location { get; init; }
 

@@ -60,7 +60,21 @@ public static class DataRecords
             return Expect(role.Role, resource, DataKind.Database, replication.SystemId);
 
         var stored = view.Data.GetValueOrDefault($"{role}/{resource.Name}").Value;
-        return stored is not null && stored.Location == LocationOf(stored.Kind, resource) ? stored : null;
+        return stored?.For(resource);
+    }
+
+    /// <summary>Returns a record as it applies to a declaration of its resource; null if it does not apply.</summary>
+    public static DataRecord? For(this DataRecord record, ResourceSpec resource)
+    {
+        var location = LocationOf(record.Kind, resource);
+        if (location == record.Location)
+            return record;
+
+        // A recovery has put a stand-in there, which may have another UUID.
+        var isDisk = record.Kind == DataKind.FileSystem && resource.Type == "disk";
+        return isDisk && !resource.Properties.ContainsKey("replaces")
+            ? record with { Location = location, Mismatches = [] }
+            : null;
     }
 
     /// <summary>Returns the record of a replicated role's database; null if it never had one.</summary>

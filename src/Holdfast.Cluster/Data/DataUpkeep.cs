@@ -22,7 +22,7 @@ public static class DataUpkeep
                 (record.Kind == DataKind.JobVault && !JobVaultRules.FollowsItsVault(resource))
                 || resource.Properties.ContainsKey("replaces")
                 ? null
-                : record;
+                : record.For(resource) ?? record;
 
         var role = view.Roles[record.Role.Role].Value;
         if (record.Kind == DataKind.DataPlaces)

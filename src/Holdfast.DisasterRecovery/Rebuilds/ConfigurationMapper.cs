@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Holdfast.Cluster.Data;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
@@ -54,6 +55,13 @@ internal sealed class ConfigurationMapper(RebuildMapping mapping)
         foreach (var role in Kept(roles).Select(Map).OfType<RoleSpec>())
         {
             records[RegistryKeys.Role(role.Name)] = RegistryJson.Encode(role, RegistryJson.Default.RoleSpec);
+
+            // The rebuild fills a new device, so the record of the lost one must not follow the disk there.
+            records.RemoveRange(
+                from resource in role.Resources
+                where resource.Text("device") != view.FindResource(role.Name, resource.Name)?.Text("device")
+                select DataWrites.Forget(role.Name, resource.Name).Key
+            );
 
             // A database whose identity is recorded refuses a restore. Its restore map names that identity instead.
             if (mapping.Databases.ContainsKey(role.Name.Value))

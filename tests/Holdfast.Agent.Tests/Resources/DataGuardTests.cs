@@ -41,7 +41,7 @@ public sealed class DataGuardTests : IAsyncLifetime, IDisposable
         Assert.Equal(ResourceTypes.All.Select(type => type.Name).Order(), ResourceData.KindByType.Keys.Order());
 
     [Fact]
-    public async Task A_disk_needs_its_file_system_until_a_recovery_or_the_configuration_changes_it()
+    public async Task A_disk_needs_its_file_system_until_a_recovery_changes_it()
     {
         var disk = await DeclareAsync("disk", "device", PropertyValue.Of("/dev/sdb1"));
         await RecoverAsync(disk, "old");
@@ -58,8 +58,26 @@ public sealed class DataGuardTests : IAsyncLifetime, IDisposable
         await RecoverAsync(disk, "new");
         await _guard.VerifyAsync(Role, disk, ["new"], default);
         Assert.Empty(View.ExpectedData(Role, disk)!.Mismatches);
-        var moved = await DeclareAsync("disk", "device", PropertyValue.Of("/dev/sdc1"));
-        await _guard.VerifyAsync(Role, moved, ["third"], default);
+    }
+
+    [Fact]
+    public async Task A_disk_needs_its_file_system_on_another_device_too()
+    {
+        await RecoverAsync(await DeclareAsync("disk", "device", PropertyValue.Of("/dev/sdb1")), "old");
+        var wrong = await DeclareAsync("disk", "device", PropertyValue.Of("/dev/sdc1"));
+
+        var refusal = await Assert.ThrowsAsync<HoldfastException>(() =>
+            _guard.VerifyAsync(Role, wrong, ["other"], default)
+        );
+        Assert.Contains("file system old, but /dev/sdc1 on node a has file system other", refusal.Message);
+        Assert.Single(View.ExpectedData(Role, wrong)!.Mismatches);
+
+        var renamed = await DeclareAsync("disk", "device", PropertyValue.Of("/dev/mapper/files"));
+        Assert.Empty(View.ExpectedData(Role, renamed)!.Mismatches);
+        await _guard.VerifyAsync(Role, renamed, ["old"], default);
+
+        await RecoverAsync(await DeclareAsync("disk", "device", PropertyValue.Of("/dev/sdc1")), "restored");
+        await _guard.VerifyAsync(Role, wrong, ["restored"], default);
     }
 
     [Fact]
@@ -183,12 +201,13 @@ public sealed class DataGuardTests : IAsyncLifetime, IDisposable
     {
         await RecoverAsync(await DeclareAsync("disk", "device", PropertyValue.Of("/dev/sdb1")), "old");
         var moved = await DeclareAsync("disk", "device", PropertyValue.Of("/dev/sdc1"));
-        Assert.NotNull(DataUpkeep.Next(View, View.StoredDataOf(Role)[0]));
+        Assert.Equal("/dev/sdc1", DataUpkeep.Next(View, View.StoredDataOf(Role)[0])?.Location);
 
         var standIn = moved with { Properties = moved.Properties.Add("replaces", PropertyValue.Of("/dev/sdb1")) };
         await ChangeRoleAsync(role => role with { Resources = [standIn] });
 
         Assert.Null(DataUpkeep.Next(View, View.StoredDataOf(Role)[0]));
+        await _guard.VerifyAsync(Role, standIn, ["new"], default);
     }
 
     [Fact, Slow]

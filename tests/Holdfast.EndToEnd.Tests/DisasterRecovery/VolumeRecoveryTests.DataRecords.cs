@@ -28,6 +28,26 @@ public sealed partial class VolumeRecoveryTests
 
     [ClusterFact]
     [Slow]
+    public async Task A_running_role_is_not_stopped_for_a_device_with_another_file_system()
+    {
+        var (a, uuid) = (lab["a"], Guid.NewGuid());
+        await Cluster.ApplyAsync(a, RoleOn(Device));
+        await a.ShellAsync($"holdfast role start {Role} --wait; mkfs.ext4 -q -F -U {uuid} /tmp/other.img 16M");
+        var apply = $"echo '{RoleOn("/tmp/other.img")}' | holdfast apply -f - 2>&1";
+
+        Assert.Contains($"--uuid {uuid}", await a.ShellAsync($"! {apply}"));
+        await a.ShellAsync($"mountpoint {Data}");
+
+        await a.ShellAsync($"holdfast role stop {Role} --wait; {apply}; ! holdfast role start {Role} --wait");
+        await a.ShellAsync($"holdfast resource accept-data {Role} disk --yes && holdfast role start {Role} --wait");
+
+        static string RoleOn(string device) =>
+            $"roles: {{ {Role}: {{ possible-owners: [a], resources: {{ "
+            + $"disk: {{ type: disk, device: {device}, fence: lease, target: {Data} }} }} }} }}";
+    }
+
+    [ClusterFact]
+    [Slow]
     public async Task Undoing_a_recovery_onto_a_wrong_disk_does_not_put_that_disk_into_service()
     {
         var a = lab["a"];
