@@ -27,8 +27,9 @@ public sealed class TempDirectory(string prefix = "holdfast-") : IDisposable
         }
         catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
         {
-            // Read-only directories, names that are not UTF-8, and paths longer than PATH_MAX.
-            TestProcess.Run("sh", "-c", "chmod -R u+rwX \"$0\"; rm -rf --one-file-system \"$0\"", Path).Succeeded();
+            // Locked or read-only directories, names that are not UTF-8, and paths longer than PATH_MAX.
+            const string Remove = "chattr -Rf -i \"$0\"; chmod -R u+rwX \"$0\"; rm -rf --one-file-system \"$0\"";
+            TestProcess.Run("sh", "-c", Remove, Path).Succeeded();
         }
     }
 

@@ -2,6 +2,7 @@ using System.Text.Json;
 using Holdfast.Agent.Features;
 using Holdfast.Agent.Operations;
 using Holdfast.Agent.Peers;
+using Holdfast.Agent.Resources.MountPoints;
 using Holdfast.Agent.Resources.Services;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Contracts;
@@ -10,7 +11,7 @@ using Holdfast.Hosting;
 
 namespace Holdfast.Agent.Services;
 
-/// <summary>Gates and monitors the systemd units of roles, and serves <see cref="ServiceApi"/>.</summary>
+/// <summary>Guards the systemd units and mount points of roles, and serves <see cref="ServiceApi"/>.</summary>
 internal sealed class ServiceFeature(NodeContext node, OperationsFeature operations, PeerFeature peers) : IAgentFeature
 {
     private const string InspectPath = "v1/peer/services/inspect";
@@ -20,11 +21,24 @@ internal sealed class ServiceFeature(NodeContext node, OperationsFeature operati
 
     public void AddLoops(NodeLoops loops)
     {
-        // A development node would remove the gates of a real node on the same machine.
-        if (Environment.IsPrivilegedProcess && !node.Options.Development && Systemd.IsRunning)
+        // A development node would remove the gates of a real node on the same machine, and leave its locks behind.
+        if (!Environment.IsPrivilegedProcess || node.Options.Development)
+            return;
+        var reporter = new ServiceReporter(node.Name, node.Registry, node.Feed, node.Journal);
+        var mountPoints = new MountPointMonitor(
+            node.Name,
+            node.Feed,
+            new(node.Options.StateDirectory),
+            reporter,
+            () => (node.Condition.LeftBehind ?? node.Condition.Excluded) is not null,
+            node.Journal,
+            node.Time
+        );
+        loops.Add("mount points", mountPoints.RunAsync);
+        if (Systemd.IsRunning)
             loops.Add(
                 "service check",
-                new ServiceMonitor(node.Name, node.Registry, node.Feed, node.Time, node.Journal).RunAsync
+                new ServiceMonitor(node.Name, reporter, node.Feed, node.Time, node.Journal).RunAsync
             );
     }
 

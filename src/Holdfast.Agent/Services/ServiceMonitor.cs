@@ -4,7 +4,6 @@ using Holdfast.Cluster.Naming;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Planning;
 using Holdfast.Cluster.Roles;
-using Holdfast.Store;
 using Holdfast.Store.Registry;
 
 namespace Holdfast.Agent.Services;
@@ -12,7 +11,7 @@ namespace Holdfast.Agent.Services;
 /// <summary>Keeps the units of all roles that this node may own gated, and reports what is wrong with them.</summary>
 internal sealed class ServiceMonitor(
     NodeName node,
-    ClusterRegistry registry,
+    ServiceReporter reporter,
     ClusterFeed feed,
     TimeProvider time,
     EventJournal journal
@@ -94,7 +93,7 @@ internal sealed class ServiceMonitor(
         var isConfirmed = found.SequenceEqual(_lastFound);
         _lastFound = found;
         if (isConfirmed)
-            await PublishAsync(new([.. found]) { Setups = survey.Setups }, cancellationToken);
+            await reporter.PublishServicesAsync(new([.. found]) { Setups = survey.Setups }, cancellationToken);
 
         // A role or node that cannot be read may still need its gates.
         var isViewComplete = view.Unreadable.Values.All(record => record is { Role: null, Node: null });
@@ -114,37 +113,5 @@ internal sealed class ServiceMonitor(
             return result;
         _survey = (await new ServiceSurvey(node, time).ReadAsync(roles, cancellationToken), time.GetTimestamp(), roles);
         return _survey.Value.Result;
-    }
-
-    private async Task PublishAsync(NodeServices report, CancellationToken cancellationToken)
-    {
-        var (view, key) = (feed.Current!.View, RegistryKeys.Services + node.Value);
-        var known = view.Services.TryGetValue(node, out var stored) ? stored.Value : new([]);
-        var unreadable = view.Unreadable.GetValueOrDefault(key);
-        if (
-            unreadable is null
-            && known.Problems.SequenceEqual(report.Problems)
-            && known.Setups.SequenceEqual(report.Setups)
-        )
-            return;
-        try
-        {
-            var outcome = await registry.PutAsync(
-                key,
-                report,
-                RegistryJson.Default.NodeServices,
-                unreadable?.Revision ?? stored.Revision,
-                cancellationToken
-            );
-            if (outcome is not CommitOutcome.Committed)
-                return;
-        }
-        catch (StoreUnavailableException)
-        {
-            return; // The next round tries again.
-        }
-
-        foreach (var problem in report.Problems.Except(known.Problems))
-            journal.Add("service.problem", $"{problem.Message} {problem.Hint}", problem.Role);
     }
 }

@@ -5,23 +5,26 @@ using Holdfast.Cluster.Roles;
 
 namespace Holdfast.Cluster.Nodes;
 
-/// <summary>A problem with a role's service or program that does not stop the role.</summary>
+/// <summary>A problem with a role's service, program or mount point that does not stop the role.</summary>
 public sealed record ServiceProblem(string Role, string Message, string Hint)
 {
     public const string Difference = "difference";
     public const string Unreachable = "unreachable";
+    public const string MountPoint = "mount-point";
 
-    /// <summary>Gets <c>difference</c> or <c>unreachable</c>; null if the cluster lacks control of it.</summary>
+    /// <summary>
+    /// Gets <c>difference</c>, <c>unreachable</c> or <c>mount-point</c>; null if the cluster lacks control of it.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Kind { get; init; }
 
-    /// <summary>What follows from a role's declaration and its possible owners' reports, each problem once.</summary>
+    /// <summary>What follows from a role's declaration and its nodes' reports, each problem once.</summary>
     public static IEnumerable<ServiceProblem> Of(ClusterView view, RoleSpec role) =>
         Of(
             role,
             from report in view.Services
             where
-                view.MayOwn(role, report.Key)
+                (role.Volume is not null || view.MayOwn(role, report.Key))
                 && view.Nodes.GetValueOrDefault(report.Key).Value is { Intent: not NodeIntent.Evicted }
             select (report.Key, report.Value.Value)
         );

@@ -1,3 +1,4 @@
+using Holdfast.Linux.Mounts;
 using Holdfast.Linux.Native;
 using Holdfast.Protection.Backups;
 using Holdfast.Protection.Scanning;
@@ -296,7 +297,11 @@ internal sealed class RestoreWalk(IRestoreSource vault, TargetRoot? target, Rest
         Try(directory.SnapshotPath, () =>
         {
             using var open = target!.Open(directory.Path, LibC.ReadOnly | LibC.Directory);
-            if (MetadataWriter.Apply(open, isPathOnly: false, directory.Node!, existed: true, getsAccessList: directory.IsNew && GivesAccessList(directory.Parent!)) is { } wrong) log.Report(directory.SnapshotPath, FileIssueKind.Metadata, wrong);
+            if (MetadataWriter.Apply(open, isPathOnly: false, directory.Node!, existed: true, getsAccessList: directory.IsNew && GivesAccessList(directory.Parent!)) is not { } wrong) return;
+
+            // Nothing can change a locked mount point, and its mount brings its own owner and mode.
+            if (!MountPointDirectory.IsLockedAndEmpty(open.Number))
+                log.Report(directory.SnapshotPath, FileIssueKind.Metadata, wrong);
         });
     }
 

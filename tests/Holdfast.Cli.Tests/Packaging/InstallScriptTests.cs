@@ -37,6 +37,23 @@ public sealed class InstallScriptTests
             """
         );
 
+    [RootFact]
+    [Tier(Tier.Integration)]
+    public Task Uninstalling_unlocks_the_mount_points_that_the_agent_has_locked() =>
+        RunAsync(
+            """
+            build 1; 1/install
+            mkdir -p root/var/lib/holdfast 'root/srv/my data' root/srv/other
+            chattr +i 'root/srv/my data' root/srv/other
+            printf 'version 1\n/srv/gone\n/srv/my data\n' >root/var/lib/holdfast/locked-mount-points
+            unshare --mount sh -ec 'mount -t tmpfs test "root/srv/my data"; 1/install --uninstall'
+            touch 'root/srv/my data/file'
+            if touch root/srv/other/file; then exit 1; fi
+            chattr -i root/srv/other
+            test ! -e root/var/lib/holdfast/locked-mount-points
+            """
+        );
+
     [Fact]
     public Task Missing_packages_are_the_first_of_the_next_steps() =>
         RunAsync(

@@ -84,21 +84,23 @@ public sealed class VolumeFaultTests(ThreeNodesWithDiskAndStandbys lab) : IAsync
     }
 
     [ClusterFact]
-    public async Task Files_that_a_mount_hides_are_reported()
+    public async Task A_write_to_the_bare_mount_point_fails_and_files_in_it_are_reported()
     {
+        var c = lab["c"];
         await _volume.CreateAsync();
-        await lab.Cluster.CommandAsync(lab["c"], "volume", "maintenance", LabVolume.Name);
-        await lab["c"].ShellAsync($"echo stray >{Data}/cron.log");
+        await lab.Cluster.CommandAsync(c, "volume", "maintenance", LabVolume.Name);
+        await c.ShellAsync($"! touch {Data}/cron.log");
+        await c.ShellAsync($"until chattr -i {Data}; touch {Data}/cron.log; do :; done");
 
-        await lab.Cluster.CommandAsync(lab["c"], "volume", "maintenance", LabVolume.Name, "--end");
+        await lab.Cluster.CommandAsync(c, "volume", "maintenance", LabVolume.Name, "--end");
         await _volume.UntilAsync("a=attached b=online c=online");
 
-        await lab["c"].ShellAsync($"unshare -m sh -ec 'umount -l {Data}; rm {Data}/cron.log'");
-        Assert.Contains(
-            $"such as {Data}/cron.log",
-            await lab.Cluster.CommandAsync(lab["c"], "events", "--node", "c", "--json"),
-            StringComparison.Ordinal
-        );
+        await lab.UntilAsync(IsReportedAsync, "the file is reported");
+        await c.ShellAsync($"unshare -m sh -ec 'umount -l {Data}; rm {Data}/cron.log'");
+        await lab.UntilAsync(async () => !await IsReportedAsync(), "the warning ends");
+
+        async Task<bool> IsReportedAsync() =>
+            (await c.ShellAsync("holdfast cluster status --json")).Contains("c: cron.log", StringComparison.Ordinal);
     }
 
     [ClusterFact]

@@ -101,6 +101,19 @@ public sealed class SourceTests
         Assert.Equal(outcome, ClusterSignals.OutcomeOf(signal, later)?.Word);
     }
 
+    [Fact]
+    public void Files_in_a_mount_point_raise_an_alert_that_names_them()
+    {
+        var cluster = Cluster(Node("a", "up"));
+        var problem = new ServiceProblem("web", "It has cron.log.", "") { Kind = ServiceProblem.MountPoint };
+        cluster = cluster with { Roles = [cluster.Roles[0] with { ServiceProblems = [problem] }] };
+
+        var signal = Assert.Single(ClusterSignals.Of(cluster, null, _ => false));
+
+        Assert.EndsWith("has local files.", signal.Sentence, StringComparison.Ordinal);
+        Assert.Equal(problem.Message, signal.Because);
+    }
+
     [Theory]
     [InlineData("online", null)]
     [InlineData("blocked", "replaced")]

@@ -63,7 +63,7 @@ internal static class RecoveryMounts
     }
 
     /// <summary>The path as the mount table will list it. Unlike with realpath(3), it need not exist yet.</summary>
-    private static string Resolve(string path, int linksLeft)
+    public static string Resolve(string path, int linksLeft = MostLinks)
     {
         if (Path.GetDirectoryName(path) is not { } parent)
             return path;

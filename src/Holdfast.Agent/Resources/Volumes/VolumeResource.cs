@@ -57,7 +57,6 @@ internal sealed class VolumeResource(ResourceContext context, string tag) : IRes
         if (_isMount)
         {
             File.Delete(_files.Report);
-            ReportHiddenFiles();
             ReportKernelLimit();
         }
 
@@ -139,20 +138,6 @@ internal sealed class VolumeResource(ResourceContext context, string tag) : IRes
             "volume.mappings-limited",
             $"Programs on {context.Node} cannot create shared mappings of files on volume {_files.Volume}, as SQLite's "
                 + "WAL mode and LMDB do. They fail with 'No such device'. Install Linux 6.6 or later."
-        );
-    }
-
-    // Refusing to mount would turn a stray log file into an outage.
-    private void ReportHiddenFiles()
-    {
-        if (IsMounted() || !Directory.Exists(_path))
-            return;
-        if (Directory.EnumerateFileSystemEntries(_path).FirstOrDefault() is not { } file)
-            return;
-        context.Tell(
-            "volume.files-hidden",
-            $"Shared volume {_files.Volume} hides files on {context.Node} that were written while it was not mounted, "
-                + $"such as {file}. To reach them: unshare -m sh -c 'umount -l \"$0\" && exec sh' {_path}"
         );
     }
 

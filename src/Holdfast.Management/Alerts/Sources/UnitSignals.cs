@@ -4,7 +4,7 @@ using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Management.Alerts.Sources;
 
-/// <summary>Reports problems with the systemd units of roles, under a trigger that existing rules know. Pure.</summary>
+/// <summary>Reports problems with roles' units and mount points, under a trigger that existing rules know. Pure.</summary>
 internal static class UnitSignals
 {
     public static IEnumerable<AlertSignal> Of(IEnumerable<RoleSummary> roles) =>
@@ -18,6 +18,7 @@ internal static class UnitSignals
             {
                 ServiceProblem.Difference => $"A service of role {role.Name} differs between its possible owners.",
                 ServiceProblem.Unreachable => $"Clients cannot reach role {role.Name} at its address.",
+                ServiceProblem.MountPoint => $"A mount point of role {role.Name} has local files.",
                 _ => $"A service of role {role.Name} is not fully under the cluster's control.",
             },
             Because = string.Join(' ', role.ServiceProblems!.Select(problem => problem.Message)),
