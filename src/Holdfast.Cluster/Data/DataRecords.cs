@@ -73,7 +73,11 @@ public static class DataRecords
         // A recovery has put a stand-in there, which may have another UUID.
         var isDisk = record.Kind == DataKind.FileSystem && resource.Type == "disk";
         return isDisk && !resource.Properties.ContainsKey("replaces")
-            ? record with { Location = location, Mismatches = [] }
+            ? record with
+            {
+                Location = location,
+                Mismatches = [],
+            }
             : null;
     }
 

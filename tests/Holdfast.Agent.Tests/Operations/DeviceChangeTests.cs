@@ -56,7 +56,8 @@ public sealed class DeviceChangeTests : IDisposable
         Assert.Equal(warnings, DeviceChanges.Warnings(next, Recorded().OnlineOn("orders", "a").View).Count());
     }
 
-    private static RoleSpec Declare(string device) => TestRole.Of($"{{ type: disk, target: /srv/db, device: {device} }}");
+    private static RoleSpec Declare(string device) =>
+        TestRole.Of($"{{ type: disk, target: /srv/db, device: {device} }}");
 
     private static Scene Recorded()
     {

@@ -32,7 +32,9 @@ internal sealed class MountPointMonitor(
             await ReconcileAsync(state, wanted, cancellationToken);
 
             var since = time.GetTimestamp();
-            while (Interval - time.GetElapsedTime(since) is { Ticks: > 0 } rest && wanted.SequenceEqual(WantedIn(state)))
+            while (
+                Interval - time.GetElapsedTime(since) is { Ticks: > 0 } rest && wanted.SequenceEqual(WantedIn(state))
+            )
             {
                 await feed.WaitForNewsAsync(state, rest, cancellationToken);
                 cancellationToken.ThrowIfCancellationRequested();

@@ -4,7 +4,7 @@ using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Management.Alerts.Sources;
 
-/// <summary>Reports problems with roles' units and mount points, under a trigger that existing rules know. Pure.</summary>
+/// <summary>Reports problems with units and mount points, under a trigger that existing rules know. Pure.</summary>
 internal static class UnitSignals
 {
     public static IEnumerable<AlertSignal> Of(IEnumerable<RoleSummary> roles) =>
