@@ -31,7 +31,11 @@ internal sealed class IscsiServeCommand
     private readonly Option<string?> _name = Arguments.Text("--name", "The name in 'holdfast recovery list'.", "NAME");
     private readonly Option<bool> _writeThrough = new("--write-through")
     {
-        Description = "Flush every write before acknowledging it, so that initiators can continue after a crash.",
+        Description = "Flush every write before acknowledging it. This is the default.",
+    };
+    private readonly Option<bool> _writeCache = new("--write-cache")
+    {
+        Description = "Acknowledge writes before they are durable. A crash then loses unflushed ones unnoticed.",
     };
 
     public static Verb Create() => new IscsiServeCommand().Build();
@@ -51,6 +55,7 @@ internal sealed class IscsiServeCommand
             _state,
             _name,
             _writeThrough,
+            _writeCache,
         };
         return _filter.AddTo(_vault.AddTo(_access.AddTo(_format.AddTo(verb)))).Does(RunAsync);
     }
@@ -58,13 +63,16 @@ internal sealed class IscsiServeCommand
     private async Task RunAsync(Invocation run, CancellationToken cancellationToken)
     {
         var options = _access.Read(run);
+        if (run.Get(_writeThrough) && run.Get(_writeCache))
+            throw new UsageException("invalid", "--write-cache cannot be combined with --write-through.");
+        var writesThrough = run.Has(_writeThrough) ? run.Get(_writeThrough) : !run.Get(_writeCache);
         await using var session = await RecoverySession.OpenAsync(
             run.ForRecovery(),
             ReadRequest(run),
             cancellationToken
         );
         List<string> paths = [.. run.Get(_images).Select(path => Path.GetFullPath(path))];
-        var target = new IscsiRecovery(session, options, paths, run.Get(_writeThrough));
+        var target = new IscsiRecovery(session, options, paths, writesThrough);
         await target.ServeAsync(_format.Read(run), status => ReportReady(run, status), cancellationToken);
     }
 

@@ -40,12 +40,13 @@ public sealed class RecoveryDeclarationTests : IDisposable
     )]
     [InlineData(
         $"{Served}, chap-user: u, chap-secret-file: /d/chap, allow-initiators: [iqn.a, iqn.b]",
-        "iscsi serve --write-through --listen=10.0.0.5:3260 --iqn=iqn.2026-01.test:a --image=/d/a.img --state=/d/s "
+        "iscsi serve --listen=10.0.0.5:3260 --iqn=iqn.2026-01.test:a --image=/d/a.img --state=/d/s "
             + "--chap-user=u --chap-secret-file=/d/chap --allow-initiator=iqn.a --allow-initiator=iqn.b"
     )]
     [InlineData(
         $"{Iscsi}, {Vault}, snapshots: [ab, cd], address: '::1', port: 3261, write-cache: yes, depends-on: [disk]",
-        "iscsi serve ab cd --listen=[::1]:3261 --iqn=iqn.2026-01.test:a --state=/d/s --vault=/v --password-file=/d/key"
+        "iscsi serve ab cd --listen=[::1]:3261 --iqn=iqn.2026-01.test:a --state=/d/s --write-cache "
+            + "--vault=/v --password-file=/d/key"
     )]
     [InlineData(
         $"{Vm}, memory: 1G, network: 'bridge:br0'",

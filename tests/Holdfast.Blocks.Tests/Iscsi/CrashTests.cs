@@ -9,6 +9,35 @@ public sealed class CrashTests
 {
     private const int Blocks = 128 * 1024;
 
+    [Fact]
+    public async Task A_kill_loses_no_acknowledged_write_by_default()
+    {
+        using var workspace = await Workspace.CreateAsync();
+        await workspace.BackUpAsync("--image", ServedTarget.CreateImage(workspace, "source", 1 << 20));
+        var target = await ServedTarget.StartAsync(workspace, "state", "latest");
+        using var writer = target.LogIn();
+        writer.Exchange(writer.Write(8, 7)).Succeeded();
+
+        await target.Program.KillAsync();
+
+        using var reader = (await ServedTarget.StartAsync(workspace, "state", "latest")).LogIn();
+        Assert.Equal(Block(7), reader.Run(Cdb10(0x28, 8, 1)).Succeeded());
+    }
+
+    [Theory]
+    [InlineData("--write-through", 0)]
+    [InlineData("--write-through=false", 4)]
+    [InlineData("--write-cache", 4)]
+    public async Task An_option_decides_whether_there_is_a_write_cache(string option, byte cachingFlags)
+    {
+        using var workspace = await Workspace.CreateAsync();
+        var image = ServedTarget.CreateImage(workspace, "image", 1 << 20);
+
+        using var initiator = (await ServedTarget.StartAsync(workspace, "state", "--image", image, option)).LogIn();
+
+        Assert.Equal(cachingFlags, initiator.Run([0x1A, 0, 8, 0, 255, 0]).Succeeded()[6]);
+    }
+
     [RootFact]
     [Slow]
     public async Task Kills_and_power_cuts_lose_no_flushed_write()
@@ -18,7 +47,7 @@ public sealed class CrashTests
         await workspace.BackUpAsync("--image", source);
         var disk = await CrashDisk.CreateAsync(workspace);
         var (random, history) = (new Random(1), new WriteHistory(File.ReadAllBytes(source)));
-        var target = await ServedTarget.StartAsync(workspace, "disk/state", "latest");
+        var target = await ServedTarget.StartAsync(workspace, "disk/state", "latest", "--write-cache");
 
         for (var round = 0; round < (Tier.IsLong ? 50 : 4); round++)
         {
@@ -36,7 +65,7 @@ public sealed class CrashTests
             if (isPowerCut)
                 await disk.PowerOnAsync();
 
-            target = await ServedTarget.StartAsync(workspace, "disk/state", "latest");
+            target = await ServedTarget.StartAsync(workspace, "disk/state", "latest", "--write-cache");
             (await workspace.RunAsync("qemu-img", "convert", "-f", "raw", target.Url(), workspace["copy"])).Succeeded();
             history.Check(File.ReadAllBytes(workspace["copy"]), round);
         }

@@ -19,10 +19,7 @@ internal sealed partial class IscsiTargetType() : RecoveryResourceType("iscsi-ta
     private static readonly RecoveryKey WriteCache = RecoveryKey.Flag(
         "write-cache",
         "Acknowledge writes before they are durable, so that a failover loses unflushed ones: yes or no (the default)."
-    ) with
-    {
-        Option = null,
-    };
+    );
 
     private static readonly RecoveryKey ChapSecret = RecoveryKey.File(
         "chap-secret-file",
@@ -95,7 +92,6 @@ internal sealed partial class IscsiTargetType() : RecoveryResourceType("iscsi-ta
             "iscsi",
             "serve",
             .. resource.Phrases("snapshots"),
-            .. WriteCache.IsSet(resource) ? [] : (string[])["--write-through"],
             .. ListenAddress
                 .Of(role, resource)
                 .Select(address => $"--listen={new IPEndPoint(address, resource.Port() ?? DefaultPort)}"),
