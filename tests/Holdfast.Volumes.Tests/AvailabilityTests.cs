@@ -93,6 +93,39 @@ public sealed class AvailabilityTests
     }
 
     [RootFact]
+    public async Task Close_fails_if_no_server_syncs_the_file_and_the_writes_are_still_replayed()
+    {
+        await using var lab = await VolumeLab.StartAsync(nodes: 1, ownerTimeout: TimeSpan.FromSeconds(2));
+        using var file = lab.A.Open("f");
+        file.Write("kept");
+        await lab.StopServerAsync(Fault.PowerCut);
+
+        Assert.Equal(Errno.InputOutput, ErrorOf(file.Flush));
+
+        lab.StartServer();
+        await Wait.ForDataAsync(() => ErrorOf(file.Sync) == 0, "the new server");
+        Assert.Equal("kept", file.Text);
+    }
+
+    [RootFact]
+    public async Task Close_waits_for_a_failover()
+    {
+        await using var lab = await VolumeLab.StartAsync(nodes: 1);
+        using var file = lab.A.Open("f");
+        file.Write("kept");
+        await lab.StopServerAsync(Fault.PowerCut);
+        await lab.WaitForLogAsync("The connection to the server was lost");
+
+        var closing = Shell.InBackground(file.Flush);
+        lab.StartServer();
+        await closing;
+
+        await lab.StopServerAsync(Fault.PowerCut);
+        Assert.Equal("kept", await lab.RunAsync("cat disk/f"));
+        lab.StartServer();
+    }
+
+    [RootFact]
     public async Task Maintenance_admits_one_node_and_the_others_lose_nothing()
     {
         await using var lab = await VolumeLab.StartAsync();

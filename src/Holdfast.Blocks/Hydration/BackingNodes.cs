@@ -9,9 +9,24 @@ namespace Holdfast.Blocks.Hydration;
 /// <param name="FileHandle">What reopens it; null if <paramref name="Held"/> keeps it open instead.</param>
 internal sealed record BackingNode(ulong Id, string Key, byte[]? FileHandle, BackingHandle? Held, PendingFile? Pending)
 {
+    private long _changes;
+    private long _syncedChanges;
+
     public ulong Lookups { get; set; }
 
     public List<BackingHandle> OpenFiles { get; } = [];
+
+    public bool HasUnsyncedChanges => Volatile.Read(ref _changes) != Volatile.Read(ref _syncedChanges);
+
+    /// <summary>Call it after the change, so that a concurrent sync cannot count as covering it.</summary>
+    public void NoteChange() => Interlocked.Increment(ref _changes);
+
+    public void Sync(BackingHandle file, bool dataOnly)
+    {
+        var changes = Volatile.Read(ref _changes);
+        file.Sync(dataOnly);
+        Volatile.Write(ref _syncedChanges, changes);
+    }
 }
 
 /// <summary>The inodes and open files of one mount. Thread safe.</summary>

@@ -30,6 +30,7 @@ internal sealed partial class HydratingFileSystem
 
         if (changes.Accessed is not null || changes.Modified is not null)
             SetTimes(node, file, changes);
+        node.NoteChange();
         return StatusOf(node, file);
     }
 

@@ -67,7 +67,8 @@ internal sealed unsafe partial class HydratingFileSystem
             using var located = file.Reopen(LibC.PathOnly);
             var created = EntryOf(located);
             _changed.Add(nodes[created.Node]);
-            return new((created, Opened(nodes[created.Node], file.Duplicate())));
+            nodes[created.Node].NoteChange();
+            return new((created, Opened(nodes[created.Node], file.Duplicate(), flags)));
         }
     }
 

@@ -18,7 +18,8 @@ internal sealed partial class HydratingFileSystem(
     ProblemLog problems
 ) : FuseFileSystem
 {
-    private const int AccessModeAndSync = 3 | 0x101000; // O_ACCMODE | O_SYNC, which includes O_DSYNC
+    private const int AccessMode = 3;
+    private const int AccessModeAndSync = AccessMode | 0x101000; // O_SYNC, which includes O_DSYNC
 
     // Nothing changes the backing directory behind the kernel's back.
     private static readonly TimeSpan CacheTime = TimeSpan.FromMinutes(1);
@@ -29,7 +30,16 @@ internal sealed partial class HydratingFileSystem(
     {
         clients.NoteUse();
         using var file = nodes.Locate(request.Node);
-        return new(Opened(nodes[request.Node], file.Reopen(flags & AccessModeAndSync)));
+        return new(Opened(nodes[request.Node], file.Reopen(flags & AccessModeAndSync), flags));
+    }
+
+    // sync(2) and syncfs(2) do not reach FUSE, so a writer's close is what makes "cp; sync" safe.
+    public override ValueTask FlushAsync(FuseRequest request, ulong handle, ulong lockOwner)
+    {
+        var (node, file) = nodes.GetOpen(handle);
+        if (node.HasUnsyncedChanges && file.Stat().Links > 0)
+            node.Sync(file, dataOnly: false);
+        return default;
     }
 
     public override ValueTask ReleaseAsync(FuseRequest request, ulong handle)
@@ -53,7 +63,9 @@ internal sealed partial class HydratingFileSystem(
         {
             if (write.ClearSetId)
                 file.ClearSetId();
-            return file.Write(write.Data.Span, write.Offset);
+            var written = file.Write(write.Data.Span, write.Offset);
+            node.NoteChange();
+            return written;
         }
     }
 
@@ -67,6 +79,7 @@ internal sealed partial class HydratingFileSystem(
             if (request.User != 0)
                 file.ClearSetId();
             Check(LibC.fallocate(file.Number, mode, offset, length));
+            node.NoteChange();
         }
     }
 
@@ -75,13 +88,16 @@ internal sealed partial class HydratingFileSystem(
     {
         var (node, file) = nodes.GetOpen(handle);
         if (_changed.Contains(node))
-            file.Sync(dataOnly);
+            node.Sync(file, dataOnly);
         clients.NoteUse();
         return default;
     }
 
-    private FuseOpened Opened(BackingNode node, BackingHandle file) =>
-        new(nodes.AddOpen(node, file), FuseCaching.KeepCache);
+    private FuseOpened Opened(BackingNode node, BackingHandle file, int flags) =>
+        new(
+            nodes.AddOpen(node, file),
+            FuseCaching.KeepCache | ((flags & AccessMode) == LibC.ReadOnly ? FuseCaching.NoFlush : FuseCaching.None)
+        );
 
     private async ValueTask TruncateAsync(FuseRequest request, BackingNode node, BackingHandle located, long size)
     {

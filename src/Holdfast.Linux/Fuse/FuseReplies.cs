@@ -82,6 +82,9 @@ public enum FuseCaching
     KeepCache = 2,
     CacheDirectory = 8,
 
+    /// <summary>A <c>close</c> sends no flush request. Before Linux 5.16, it is ignored.</summary>
+    NoFlush = 32,
+
     /// <summary>Direct writes that do not extend the file may run at the same time. It needs Linux 6.2.</summary>
     ParallelWrites = 64,
 }

@@ -24,5 +24,8 @@ internal sealed class Call(Request request, Payload payload = default, FuseReque
     /// <summary>Gets whether it must reach a server even if its caller does not wait.</summary>
     public bool IsRelease { get; init; } = request.Operation is Operation.Close or Operation.Unlock;
 
+    /// <summary>Gets whether it is a release whose caller waits through a failover, or else gets EIO.</summary>
+    public bool IsSyncOnClose { get; init; }
+
     public void Fail(int errno) => TrySetResult(new() { Error = errno });
 }

@@ -57,6 +57,9 @@ internal sealed class CallQueue(VolumeClientOptions options)
 
     private bool IsUnavailable => _isRefused || IsOfflineFor(OwnerTimeout);
 
+    // An exiting program closes its files, and no signal ends that wait.
+    private bool FailsCloses => IsUnavailable || IsOfflineFor(UnknownCallerPatience);
+
     public T WithState<T>(Func<SessionState, T> use)
     {
         lock (_lock)
@@ -81,7 +84,9 @@ internal sealed class CallQueue(VolumeClientOptions options)
                 return call.Task;
             }
 
-            if (call.IsRelease && !IsOnline)
+            if (call.IsSyncOnClose && FailsCloses)
+                call.Fail(Errno.InputOutput);
+            else if (call is { IsRelease: true, IsSyncOnClose: false } && !IsOnline)
                 call.TrySetResult(default); // A program must be able to exit.
             if (call.Request.Operation.IsChange())
                 _waitingForSlot.Enqueue(call);
@@ -159,7 +164,7 @@ internal sealed class CallQueue(VolumeClientOptions options)
             (_link, _offlineSince) = (null, _offlineSince ?? options.Time.GetTimestamp());
             _replaying.Clear();
             _failedReplays.Clear();
-            releases = [.. _sent.Values.Where(call => call.IsRelease)];
+            releases = [.. _sent.Values.Where(call => call is { IsRelease: true, IsSyncOnClose: false })];
         }
 
         Array.ForEach(releases, call => call.TrySetResult(default));
@@ -202,6 +207,7 @@ internal sealed class CallQueue(VolumeClientOptions options)
     /// <returns>False if the connection must be dropped first.</returns>
     public bool WithdrawExpired()
     {
+        FailOverdueCloses();
         List<(Call Call, int Error)> expired;
         lock (_lock)
         {
@@ -243,6 +249,15 @@ internal sealed class CallQueue(VolumeClientOptions options)
         foreach (var call in calls)
             call.Fail(Errno.InputOutput);
         return files;
+    }
+
+    // They stay queued, so the next server still syncs their files.
+    private void FailOverdueCloses()
+    {
+        Call[] overdue;
+        lock (_lock)
+            overdue = FailsCloses ? [.. _sent.Values.Concat(_waitingForSlot).Where(call => call.IsSyncOnClose)] : [];
+        Array.ForEach(overdue, call => call.Fail(Errno.InputOutput));
     }
 
     private bool IsOfflineFor(TimeSpan time) =>

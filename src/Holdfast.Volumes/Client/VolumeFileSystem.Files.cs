@@ -234,7 +234,11 @@ internal sealed partial class VolumeFileSystem
         if (calls.WithState(state => state.HasDeferredAttributes(file)))
             await SyncAsync(request, handle, dataOnly: false); // It waits for a server, as their own commits would.
         else if (calls.WithState(state => state.Unsynced.Contains(file)))
-            await calls.SubmitAsync(new(new(Operation.Sync, file)) { IsRelease = true });
+            Checked(
+                await calls.SubmitAsync(
+                    new(Through(handle, request, Operation.Sync)) { IsRelease = true, IsSyncOnClose = true }
+                )
+            );
     }
 
     private ulong NewHandle() => Interlocked.Increment(ref _lastHandle);

@@ -59,6 +59,37 @@ public sealed class PowerCutTests
         await lab.ShellAsync("""cd "$2"; for f in *; do [ ! -s $f ] || cmp $f "$1/$f"; done; cmp f2 "$1/f2" """);
     }
 
+    [RootFact]
+    public async Task A_closed_file_survives_a_power_cut()
+    {
+        using var lab = await InstantLab.BackedUpAsync(50_000, 100);
+        var disk = await CreateDiskAsync(lab);
+        var server = await lab.StartAsync(InstantLab.Paused);
+        await lab.ShellAsync("""cd "$2"; mkdir new; cp "$1/f0" new/copy; echo more >> f1""");
+
+        await CutAsync(lab, disk, server, Task.CompletedTask);
+        await lab.FinishAsync(await lab.StartAsync(InstantLab.Unlimited));
+
+        await lab.ShellAsync("""cd "$2"; cmp "$1/f0" new/copy; echo more | cat "$1/f1" - | cmp - f1""");
+    }
+
+    // A close does not cover the directories and links that the restore creates after its last file.
+    [RootFact]
+    public async Task A_restore_onto_FUSE_survives_a_power_cut()
+    {
+        using var lab = await InstantLab.CreateAsync(50_000);
+        await lab.ShellAsync("""cd "$1"; mkdir -m 751 empty; ln f0 link""");
+        await lab.Workspace.BackUpAsync(lab.Source);
+        var disk = await CreateDiskAsync(lab);
+        var server = await lab.StartAsync(InstantLab.Paused);
+        (await lab.Workspace.HoldfastAsync("restore", $"latest:{lab.Source}", "--target", $"{lab.Target}/a/b")).Succeeded();
+
+        await CutAsync(lab, disk, server, Task.CompletedTask);
+        await lab.FinishAsync(await lab.StartAsync(InstantLab.Unlimited));
+
+        await lab.ShellAsync("""cd "$2/a/b"; diff -r "$1" .; test "$(stat -c %a empty)" = 751""");
+    }
+
     private static Task<CrashDisk> CreateDiskAsync(InstantLab lab)
     {
         lab.Target = lab.Workspace["disk/target"];
