@@ -101,6 +101,7 @@ internal sealed class LocalRecoveries(string runDirectory, VaultLogins logins, E
             .. (string[])["recovery", "discard", "--json", "--local", "--run-dir", runDirectory],
             .. request.Options.DiscardChanges ? (string[])["--yes"] : [],
             .. request.Options.KeepPin ? (string[])["--keep-pin"] : [],
+            .. request.Options.Force ? (string[])["--force"] : [],
             .. Option("--name", request.Name),
             .. Option("--vault", request.Vault),
             .. Option("--password-file", request.PasswordFile),

@@ -56,6 +56,8 @@ internal sealed class RecoveryLifecycle(
         CancellationToken cancellationToken
     )
     {
+        if (!request.Force)
+            RecoveryInfo.RequireNoInitiators(recovery.Name, recovery.Status?.Initiators);
         if (!request.DiscardChanges)
             RequireNothingToConfirm(recovery);
         if (recovery.Role is null)
@@ -274,6 +276,12 @@ internal sealed class RecoveryLifecycle(
         try
         {
             return (await nodes.DiscardAsync(node, discard, cancellationToken)).Message;
+        }
+        catch (HoldfastException error) when (error.Code == "recovery.in-use" && recovery.State != RecoveryState.Stopped)
+        {
+            // A target that was starting had no status, so only its state directory has shown the reservation.
+            await ResumeAsync(recovery, cancellationToken);
+            throw;
         }
         catch (HoldfastException error) when (error.Code == "recovery.other-owner")
         {

@@ -16,7 +16,7 @@ internal sealed class LogicalUnit
         Identifier = SHA256.HashData(Encoding.UTF8.GetBytes($"{options.Id}/{lun}"))[..8];
         Identifier[0] = (byte)(0x30 | (Identifier[0] & 0x0F));
 
-        var file = new ReservationFile(Path.Join(options.StatePath, $"lun-{lun}.reservations.json"));
+        var file = ReservationFile.Of(options.StatePath, lun);
         Access = new(file.Load());
         Reservations = new(Access, file, options.Problems);
     }

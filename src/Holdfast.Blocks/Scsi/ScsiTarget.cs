@@ -1,4 +1,5 @@
 using Holdfast.Blocks.Devices;
+using Holdfast.Blocks.Scsi.Reservations;
 using Holdfast.Blocks.State;
 
 namespace Holdfast.Blocks.Scsi;
@@ -32,6 +33,15 @@ public sealed class ScsiTarget
 
     internal SessionTable Sessions { get; }
 
+    /// <summary>Returns the initiators that hold a reservation in the state of a stopped target.</summary>
+    /// <exception cref="HoldfastException"><c>iscsi.state-*</c>.</exception>
+    public static IReadOnlyList<string> ListInitiatorsIn(string statePath) =>
+        NamesOf(Enumerable.Range(0, MaxLuns).SelectMany(lun => ReservationFile.Of(statePath, lun).Load().ListHolders()));
+
+    /// <summary>Returns the initiators that are logged in or hold a reservation.</summary>
+    public IReadOnlyList<string> ListInitiators() =>
+        NamesOf(Sessions.ListPorts().Concat(Units.SelectMany(unit => unit.Access.Reservations.ListHolders())));
+
     /// <summary>Finds a unit by its 8-byte LUN, in peripheral or flat addressing (SAM-5, 4.7).</summary>
     internal LogicalUnit? Find(ulong lun)
     {
@@ -61,6 +71,9 @@ public sealed class ScsiTarget
 
     internal ValueTask<ScsiResult> ExecuteAsync(ScsiRequest request) =>
         request.Unit is { } unit ? unit.ExecuteAsync(request) : new(ExecuteWithoutUnit(request));
+
+    private static List<string> NamesOf(IEnumerable<string> ports) =>
+        [.. ports.Select(port => port.Split(',')[0]).Distinct().Order(StringComparer.Ordinal)];
 
     private ScsiResult ExecuteWithoutUnit(ScsiRequest request) =>
         request.Cdb[0] switch

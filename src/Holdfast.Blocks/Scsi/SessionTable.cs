@@ -23,6 +23,12 @@ internal sealed class SessionTable(ProblemLog problems)
         }
     }
 
+    public List<string> ListPorts()
+    {
+        lock (_lock)
+            return [.. _attached.Select(nexus => nexus.Port)];
+    }
+
     public bool IsReadOnly(Nexus nexus)
     {
         lock (_lock)

@@ -24,7 +24,8 @@ public abstract record RecoveryCommand
 
     /// <summary>Stops like <see cref="Shutdown"/>, deletes the state, removes the pin, and then replies.</summary>
     /// <param name="DeleteChanges">If false, a recovery that turns out to have changes is only stopped.</param>
-    public sealed record Discard(bool DeleteChanges, bool KeepPin) : RecoveryCommand;
+    /// <param name="Force">Discards an iSCSI target that has initiators.</param>
+    public sealed record Discard(bool DeleteChanges, bool KeepPin, bool Force = false) : RecoveryCommand;
 
     /// <summary>Returns the screen of a virtual machine in <see cref="RecoveryReply.Png"/>.</summary>
     public sealed record Screenshot : RecoveryCommand;

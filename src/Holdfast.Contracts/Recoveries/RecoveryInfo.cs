@@ -104,6 +104,23 @@ public sealed record RecoveryInfo
                 : "Retry when it is running."
         );
 
+    /// <summary>Refuses the discard of an iSCSI target that has initiators.</summary>
+    /// <param name="name">What <c>holdfast recovery discard</c> takes.</param>
+    /// <exception cref="HoldfastException"><c>recovery.in-use</c>.</exception>
+    public static void RequireNoInitiators(string name, IReadOnlyList<string>? initiators)
+    {
+        if (initiators is not { Count: > 0 })
+            return;
+        throw new HoldfastException(
+            ErrorKind.Conflict,
+            "recovery.in-use",
+            $"The recovery {name} is in use by {string.Join(", ", initiators)}, through an iSCSI session or a "
+                + "reservation. Nothing was deleted.",
+            "While the recovery runs, stop the role that uses its disk, or release the disk and log out. "
+                + $"If that machine is lost, run: holdfast recovery discard {name} --force"
+        );
+    }
+
     /// <summary>The error for a discard without confirmation.</summary>
     /// <param name="changes">What would be lost, such as "64.0 KiB of changes".</param>
     /// <param name="unsaved">From <see cref="DescribeUnsaved"/>.</param>

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Holdfast.Contracts.Nodes;
 
 namespace Holdfast.Contracts.Recoveries;
@@ -70,7 +71,12 @@ public sealed record ExportStarted(string Operation, string Job, string Message)
 
 /// <param name="DiscardChanges">Confirms that changes are deleted. Required unless there are known to be none.</param>
 /// <param name="KeepPin">Leaves the pin in the vault, for a vault that cannot be reached.</param>
-public sealed record DiscardRecoveryRequest(bool DiscardChanges = false, bool KeepPin = false);
+/// <param name="Force">Discards an iSCSI target although an initiator is logged in or holds a reservation.</param>
+public sealed record DiscardRecoveryRequest(
+    bool DiscardChanges = false,
+    bool KeepPin = false,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool Force = false
+);
 
 /// <summary>Types <paramref name="Text"/>, then presses <paramref name="Keys"/> such as ctrl-alt-delete.</summary>
 public sealed record SendKeysRequest(string? Text = null, IReadOnlyList<string>? Keys = null);

@@ -45,6 +45,10 @@ public sealed record RecoveryStatus
     /// <summary>Gets the database of an instant database restore; otherwise null.</summary>
     public RecoveryDatabaseStatus? Database { get; init; }
 
+    /// <summary>Gets the initiators that are logged in to an iSCSI target or hold a reservation on it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Initiators { get; init; }
+
     public required IReadOnlyList<RecoveryProblem> Problems { get; init; }
 }
 

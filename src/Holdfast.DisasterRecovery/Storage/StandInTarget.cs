@@ -110,7 +110,8 @@ internal sealed class StandInTarget(DisasterRecoveryContext context, StandIn sta
         await DeleteBackupsAsync(cancellationToken);
         if (await ExistsAsync(cancellationToken))
         {
-            var request = new DiscardRecoveryRequest(DiscardChanges: true);
+            // The cluster no longer declares it, so any reservation is that of a lost node.
+            var request = new DiscardRecoveryRequest(DiscardChanges: true, Force: true);
             await Agent.CallAsync(RecoveryApi.Discard.At(standIn.Recovery), request, cancellationToken);
         }
 

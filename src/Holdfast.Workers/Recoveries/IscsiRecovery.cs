@@ -31,7 +31,10 @@ internal sealed class IscsiRecovery(
             await using (var server = new IscsiServer(target, options, session.Context.Time, session.Context.Warn))
             {
                 var url = $"iscsi://{server.Portals[0]}/{options.TargetName}";
-                var status = session.Serve(one => Describe(disks.Describe(one), url, paths), disks.HandleAsync);
+                var status = session.Serve(
+                    one => Describe(disks.Describe(one), url, paths) with { Initiators = target.ListInitiators() },
+                    disks.HandleAsync
+                );
 
                 // From now on the state outlives a failure, and a discard must free the space.
                 if (disks.StandIn is { } standIn)

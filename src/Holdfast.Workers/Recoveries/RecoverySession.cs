@@ -105,6 +105,8 @@ internal sealed partial class RecoverySession : IAsyncDisposable
 
         async Task<RecoveryReply> ReplyAsync(RecoveryCommand command, CancellationToken token)
         {
+            if (command is RecoveryCommand.Discard { Force: false })
+                RecoveryInfo.RequireNoInitiators(Name, Describe().Initiators);
             if (command is RecoveryCommand.Discard discard)
                 return new() { Message = await StopAndDiscardAsync(discard, token) };
             if (command is RecoveryCommand.Shutdown)

@@ -1,5 +1,6 @@
 using Holdfast.Blocks.Hydration;
 using Holdfast.Blocks.Overlays;
+using Holdfast.Blocks.Scsi;
 using Holdfast.Blocks.State;
 using Holdfast.Contracts.Recoveries;
 using Holdfast.Protection.Restores;
@@ -51,6 +52,10 @@ internal sealed class StoppedRecovery : IDisposable
             "iscsi" or "vm" => OverlayFiles.ChangedBytesIn(_state.DataPath),
             _ => _restore is { IsHydrated: true } ? 0 : null,
         };
+
+    /// <summary>Returns the initiators that hold a reservation on it, and wait for it to start again.</summary>
+    public IReadOnlyList<string> ListInitiators() =>
+        Record.Kind == "iscsi" && Directory.Exists(_state.DataPath) ? ScsiTarget.ListInitiatorsIn(_state.DataPath) : [];
 
     /// <summary>Says which of its changes are in no backup, with a space before each sentence.</summary>
     public string DescribeUnsaved() =>

@@ -30,6 +30,10 @@ internal sealed class DiscardCommand
     {
         Description = "Leave the pin in the vault, if the vault cannot be reached.",
     };
+    private readonly Option<bool> _force = new("--force")
+    {
+        Description = "Discard an iSCSI target although an initiator is logged in or holds a reservation.",
+    };
 
     private readonly Option<string?> _owner = Arguments.Text(
         "--name",
@@ -52,6 +56,7 @@ internal sealed class DiscardCommand
         {
             command._yes,
             command._keepPin,
+            command._force,
             command._owner,
         };
         return command._access.AddTo(command._client.AddTo(verb)).Destructive().Does(command.RunAsync);
@@ -74,6 +79,8 @@ internal sealed class DiscardCommand
         var recovery = isPath ? _client.FindRunningAt(list, name) : list.Find(name);
         if (recovery is not null)
             RequireOwner(run, recovery.StateDirectory, recovery.Name);
+        if (recovery is not null && !run.Get(_force))
+            RecoveryInfo.RequireNoInitiators(recovery.Name, recovery.Status?.Initiators);
         if (run.IsDryRun)
         {
             DryRun.Show(run, recovery is null ? PreviewStopped(run, name) : PreviewRunning(run, recovery));
@@ -94,7 +101,7 @@ internal sealed class DiscardCommand
     )
     {
         var isConfirmed = ConfirmIfNeeded(run, recovery);
-        var request = new DiscardRecoveryRequest(isConfirmed, run.Get(_keepPin));
+        var request = new DiscardRecoveryRequest(isConfirmed, run.Get(_keepPin), run.Get(_force));
         var done = await run.Agent.CallAsync(RecoveryApi.Discard.At(recovery.Id), request, cancellationToken);
         return new(done.Message + KeptDisks(recovery));
     }
@@ -112,7 +119,7 @@ internal sealed class DiscardCommand
             var reply = await run.Recoveries()
                 .Control.SendAsync(
                     recovery.Id,
-                    new RecoveryCommand.Discard(deleteChanges, run.Get(_keepPin)),
+                    new RecoveryCommand.Discard(deleteChanges, run.Get(_keepPin), run.Get(_force)),
                     cancellationToken
                 )
                 .WaitAsync(Limit, run.Surroundings.Time, cancellationToken);
@@ -147,7 +154,7 @@ internal sealed class DiscardCommand
     private string[] PreviewStopped(Invocation run, string path)
     {
         using var stopped = OpenStopped(path);
-        RequireOwner(run, stopped.Path, stopped.Record.Name);
+        RequireDiscardable(run, stopped);
         WarnOfMirror(run, stopped.Record.Name, stopped.HasMirror);
         var removesPin = stopped is { Record.Vault: not null, IsUnpinned: false } && !run.Get(_keepPin);
         return
@@ -173,7 +180,7 @@ internal sealed class DiscardCommand
     private async Task<Done> DiscardStoppedAsync(Invocation run, string path, CancellationToken cancellationToken)
     {
         using var stopped = OpenStopped(path);
-        RequireOwner(run, stopped.Path, stopped.Record.Name);
+        RequireDiscardable(run, stopped);
         var (record, changedBytes) = (stopped.Record, stopped.MeasureChanges());
         WarnOfMirror(run, stopped.Record.Name, stopped.HasMirror);
         if (changedBytes != 0)
@@ -197,6 +204,13 @@ internal sealed class DiscardCommand
                 run.Recoveries().DeleteLog(record.Id);
             return result;
         }
+    }
+
+    private void RequireDiscardable(Invocation run, StoppedRecovery stopped)
+    {
+        RequireOwner(run, stopped.Path, stopped.Record.Name);
+        if (!run.Get(_force))
+            RecoveryInfo.RequireNoInitiators(run.Get(_owner) ?? stopped.Path, stopped.ListInitiators());
     }
 
     private void RequireOwner(Invocation run, string directory, string owner)
@@ -231,7 +245,7 @@ internal sealed class DiscardCommand
 
         if (kept.Length == 0)
             return run.Get(_yes);
-        var effect = $"Discarding {recovery.Name} stops it, even if its disks are in use.{kept}";
+        var effect = $"Discarding {recovery.Name} stops it.{kept}";
         if (recovery.Status?.Disks?.Any(disk => disk.HasOverlay) == true)
             effect += " Any changes to its other disks are deleted.";
         if (!CanConfirm(run))

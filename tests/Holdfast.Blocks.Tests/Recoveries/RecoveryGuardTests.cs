@@ -1,3 +1,4 @@
+using Holdfast.Blocks.Scsi.Reservations;
 using Holdfast.Blocks.Tests.Disks;
 using Holdfast.Blocks.Tests.Hydration;
 using Holdfast.Blocks.Tests.Iscsi;
@@ -49,6 +50,49 @@ public sealed class RecoveryGuardTests
         Assert.Equal(new RecoveryDiskStatus(0, image, HasOverlay: false), Assert.Single(status.Disks!));
         Assert.Contains($"The data of disk 0 stays in {image}.", output);
         Assert.True(File.Exists(image));
+        Assert.False(Directory.Exists(space["state"]));
+    }
+
+    [Fact]
+    public async Task A_target_is_not_discarded_while_an_initiator_is_logged_in()
+    {
+        using var space = await Workspace.CreateAsync();
+        var image = ServedTarget.CreateImage(space, "image", 1 << 20);
+        var target = await ServedTarget.StartAsync(space, "state", "--image", image, "--name", "lun");
+        var id = Assert.Single(await space.Control.ListAsync(default)).Id;
+        using var initiator = target.LogIn();
+
+        (await space.HoldfastAsync("recovery", "discard", "lun", "--dry-run")).FailedWith("in use by iqn.test,");
+        (await space.HoldfastAsync("recovery", "discard", "lun", "--yes")).FailedWith("recovery.in-use");
+        var refusal = await Assert.ThrowsAsync<HoldfastException>(() =>
+            space.Control.SendAsync(id, new RecoveryCommand.Discard(DeleteChanges: true, KeepPin: false), default)
+        );
+
+        Assert.Equal("recovery.in-use", refusal.Code);
+        initiator.Exchange(initiator.Write(0, 1)).Succeeded();
+        (await space.HoldfastAsync("recovery", "discard", "lun", "--yes", "--force")).Succeeded();
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_stopped_target_is_not_discarded_while_a_role_holds_its_reservation(bool isReleased)
+    {
+        using var space = await Workspace.CreateAsync();
+        var image = ServedTarget.CreateImage(space, "image", 1 << 20);
+        var target = await ServedTarget.StartAsync(space, "state", "--image", image);
+        using var initiator = target.LogIn();
+        initiator.Exchange(initiator.ReserveOut(ReservationAction.Register, 0, 1)).Succeeded();
+        initiator.Exchange(initiator.ReserveOut(ReservationAction.Reserve, 1)).Succeeded();
+        if (isReleased)
+            initiator.Exchange(initiator.ReserveOut(ReservationAction.Release, 1)).Succeeded();
+        await target.Program.KillAsync();
+        string[] discard = ["recovery", "discard", space["state"], "--yes"];
+
+        if (!isReleased)
+            (await space.HoldfastAsync(discard)).FailedWith("recovery.in-use");
+        (await space.HoldfastAsync(isReleased ? discard : [.. discard, "--force"])).Succeeded();
+
         Assert.False(Directory.Exists(space["state"]));
     }
 

@@ -20,6 +20,7 @@ public sealed class RecoveryTests(DevService dev) : IClassFixture<DevService>
         var running = await Api.WaitForStateAsync("lun", "running");
         var url = $"{running.GetProperty("status").Text("location")}/0";
         await RecoverySteps.RunAsync("qemu-io", "-f", "raw", "-c", "write -q -P 7 60M 64k", url);
+        await AssertNotDiscardedWhileInUseAsync(url);
 
         Assert.Equal("recovery.name-taken", (await Api.RefusedAsync(HttpMethod.Post, "recoveries", request)).Code);
         var state = running.Text("stateDirectory")!;
@@ -254,6 +255,24 @@ public sealed class RecoveryTests(DevService dev) : IClassFixture<DevService>
         var done = await Api.PostAsync("recoveries/intruder/discard", new { discardChanges = true });
 
         Assert.Contains("belongs to the recovery lun.iscsi", done.Text("message"));
+    }
+
+    private async Task AssertNotDiscardedWhileInUseAsync(string url)
+    {
+        await WaitForInitiatorsAsync(0);
+        using var initiator = TestProcess.Start("qemu-io", "-f", "raw", "-c", "sleep 600000", url);
+        await WaitForInitiatorsAsync(1);
+
+        var refusal = await Api.RefusedAsync(HttpMethod.Post, "recoveries/lun/discard", new { discardChanges = true });
+
+        Assert.Equal("recovery.in-use", refusal.Code);
+        await initiator.KillAsync();
+        await WaitForInitiatorsAsync(0);
+
+        Task WaitForInitiatorsAsync(int count) =>
+            Api.WaitForAsync("recoveries/lun", one =>
+                one.GetProperty("status").GetProperty("initiators").GetArrayLength() == count
+            );
     }
 
     private async Task RunJobAsync(string path, object request)

@@ -16,6 +16,9 @@ internal sealed class ReservationFile(string path)
 {
     private const string Hint = "Restore the file. If you delete it, fenced initiators can write again.";
 
+    public static ReservationFile Of(string statePath, int lun) =>
+        new(Path.Join(statePath, $"lun-{lun}.reservations.json"));
+
     public ReservationState Load() =>
         TargetStateFile
             .Load(path, TargetStateJson.Default.SavedReservations, saved => saved.ToState().IsConsistent, Hint)

@@ -52,6 +52,8 @@ internal sealed record ReservationState(
 
     public bool IsHolder(string port) => IsHeldByAll ? KeyOf(port) != 0 : Holder == port;
 
+    public IEnumerable<string> ListHolders() => Registrations.Select(one => one.Port).Where(IsHolder);
+
     public bool Allows(string port, bool isWrite)
     {
         if (Type == ReservationType.None || Holder == port || (AdmitsRegistrants && KeyOf(port) != 0))
