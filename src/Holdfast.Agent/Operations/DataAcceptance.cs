@@ -1,3 +1,4 @@
+using Holdfast.Agent.Resources.DataIdentity;
 using Holdfast.Cluster.Data;
 using Holdfast.Cluster.Devices;
 using Holdfast.Cluster.Naming;
@@ -64,7 +65,7 @@ internal static class DataAcceptance
             writes = writes.Add(new(key, null));
         }
 
-        return (new(conditions, writes), problem.Message);
+        return (new(conditions, writes), problem.Message + ResourceData.DescribeEmptyStart(Require(view, role, resource)));
     }
 
     private static (StoreTransaction Transaction, string Change) Reinstate(

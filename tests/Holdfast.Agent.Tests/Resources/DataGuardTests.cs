@@ -81,6 +81,24 @@ public sealed class DataGuardTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task An_instant_restore_that_was_online_refuses_an_empty_target_but_not_a_new_one()
+    {
+        var restore = await DeclareAsync("instant-restore", "target", PropertyValue.Of(_directory["shop"]));
+        await _guard.VerifyAsync(Role, restore, default);
+        Write("shop/orders", "data");
+        await LearnAsync(restore);
+        await _guard.VerifyAsync(Role, restore, default);
+
+        Directory.Delete(_directory["shop"], recursive: true);
+        await AssertRefusedAsync(restore, "resource.data-missing");
+        Directory.CreateDirectory(_directory["shop/lost+found"]);
+        await AssertRefusedAsync(restore, "resource.data-missing");
+
+        var moved = await DeclareAsync("instant-restore", "target", PropertyValue.Of(_directory["new"]));
+        await _guard.VerifyAsync(Role, moved, default);
+    }
+
+    [Fact]
     public async Task A_fleet_server_needs_its_key_but_not_the_ID_that_older_builds_lack()
     {
         var server = await DeclareAsync("fleet-server", "path", PropertyValue.Of(_directory.Path));

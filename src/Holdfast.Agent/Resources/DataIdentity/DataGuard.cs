@@ -51,7 +51,10 @@ internal sealed partial class DataGuard(NodeName node, IClusterStore store, Clus
 
         // A role's status shows only the message.
         throw found.IsEmpty
-            ? ResourceFailure.Of("data-missing", $"Its data is missing. {problem.Message} {problem.Hint}")
+            ? ResourceFailure.Of(
+                "data-missing",
+                $"Its data is missing. {problem.Message} {problem.Hint}{ResourceData.DescribeEmptyStart(resource)}"
+            )
             : ResourceFailure.Of("data-different", $"Its data is different. {problem.Message} {problem.Hint}");
     }
 
@@ -118,7 +121,7 @@ internal sealed partial class DataGuard(NodeName node, IClusterStore store, Clus
             var next = record?.AfterCheck(node, found) ?? DataRecords.Expect(role, resource, kind, found);
             if (!await TryStoreAsync(view, role, resource, next, cancellationToken))
                 return UnsettledInterval;
-            if (record is null && view.Data.GetValueOrDefault(next.Unit()).Value is { } old && !old.Matches(found))
+            if (record is null && view.Data.GetValueOrDefault(next.Unit()).Value is { Location: not "" } old && !old.Matches(found))
             {
                 addEvent(
                     "resource.data-changed",
@@ -195,9 +198,7 @@ internal sealed partial class DataGuard(NodeName node, IClusterStore store, Clus
     }
 
     private static DataRecord? Find(ClusterView view, RoleName role, ResourceSpec resource) =>
-        view.ExpectedData(role, resource) is { } record && record.Kind == ResourceData.KindByType[resource.Type]
-            ? record
-            : null;
+        view.ExpectedData(role, resource) is { } record && ResourceData.Applies(record, resource) ? record : null;
 
     /// <summary>
     /// Returns whether nothing is left to store. That includes a resource that has been reconfigured.

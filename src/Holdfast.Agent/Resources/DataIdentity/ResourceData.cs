@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Holdfast.Agent.Resources.Disks;
+using Holdfast.Agent.Resources.Recoveries;
 using Holdfast.Cluster.Data;
 using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
@@ -20,6 +21,9 @@ internal static class ResourceData
             ["vault-server"] = DataKind.Vaults,
             ["virtual-machine"] = DataKind.DiskImages,
 
+            // Like an image, its target is a path that must not be blank. Older builds can read this kind.
+            [InstantRestoreType.TypeName] = DataKind.DiskImages,
+
             // Their data is on a disk that they depend on.
             ["shared-volume"] = null,
             ["file-share"] = null,
@@ -32,7 +36,6 @@ internal static class ResourceData
 
             // They serve a snapshot, and fail without it.
             ["snapshot-mount"] = null,
-            ["instant-restore"] = null,
             ["iscsi-target"] = null,
             ["snapshot-vm"] = null,
 
@@ -47,6 +50,17 @@ internal static class ResourceData
             ["network-name"] = null,
             ["files"] = null,
         };
+
+    /// <summary>Whether a record is about this resource. That of an instant restore has its target as the ID.</summary>
+    public static bool Applies(DataRecord record, ResourceSpec resource) =>
+        record.Kind == KindByType[resource.Type]
+        && (resource.Type != InstantRestoreType.TypeName || record.Ids.Contains(RecoveryResourceType.StateOf(resource)));
+
+    /// <summary>Says what a start without the recorded data does, after a space; empty if that is obvious.</summary>
+    public static string DescribeEmptyStart(ResourceSpec resource) =>
+        resource.Type == InstantRestoreType.TypeName
+            ? " The resource then restores its old backup again, without any later changes."
+            : "";
 
     /// <summary>Whether an ID names a raw image. Unlike qcow2, that looks new once its guest discards it.</summary>
     public static bool IsRawImage(DataKind kind, string id) =>
@@ -100,6 +114,9 @@ internal static class ResourceData
                     return DirectoryIdReader.ReadFleet(resource.RequiredText("path"));
                 case DataKind.Vaults:
                     return DirectoryIdReader.ReadVaults(resource.RequiredText("path"), expected);
+                case DataKind.DiskImages when resource.Type == InstantRestoreType.TypeName:
+                    var target = RecoveryResourceType.StateOf(resource);
+                    return InstantRestoreType.HasData(target) ? [target] : [];
                 case DataKind.DiskImages:
                     var images = resource.Phrases("disks");
                     return [.. images.Where(image => ImageContent.HasData(image) ?? expected.Contains(image))];

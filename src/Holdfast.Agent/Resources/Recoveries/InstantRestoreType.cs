@@ -6,15 +6,16 @@ using Holdfast.Cluster.Roles;
 using Holdfast.Configuration;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Recoveries;
-using Holdfast.Linux.Mounts;
 using Holdfast.Linux.Native;
 
 namespace Holdfast.Agent.Resources.Recoveries;
 
 /// <summary><c>instant-restore</c>: a directory or a database that is writable while it hydrates.</summary>
 internal sealed partial class InstantRestoreType()
-    : RecoveryResourceType("instant-restore", RecoveryKind.InstantRestore, [.. OwnKeys, .. DatabaseKeys])
+    : RecoveryResourceType(TypeName, RecoveryKind.InstantRestore, [.. OwnKeys, .. DatabaseKeys])
 {
+    public const string TypeName = "instant-restore";
+
     // What an unfinished and a finished restore leave in their target. A start accepts both.
     private const string HiddenDirectory = ".holdfast-instant";
     private const string FinishedAttribute = "trusted.holdfast.instant-restore";
@@ -112,6 +113,13 @@ internal sealed partial class InstantRestoreType()
     public override IEnumerable<(string Key, string Path)> WrittenPathsOf(ResourceSpec resource) =>
         MountPointsOf(resource);
 
+    /// <summary>Whether a target is mounted or has files. Without either, the command starts a new restore.</summary>
+    /// <remarks>The mount table comes first, because listing a mount waits for its server.</remarks>
+    public static bool HasData(string target) =>
+        RecoveryMounts.FindMounted([target]).Count > 0
+        || Directory.Exists(target)
+            && Directory.EnumerateFileSystemEntries(target).Any(entry => Path.GetFileName(entry) != "lost+found");
+
     protected override IEnumerable<string> CommandOf(RoleSpec role, ResourceSpec resource) =>
         [
             .. resource.Text("database") is { } database
@@ -126,11 +134,7 @@ internal sealed partial class InstantRestoreType()
             .. resource.Text("target-time") is { } time ? (string[])[$"--target-time={ParseTime(time):O}"] : [],
         ];
 
-    // The mount table comes first, because listing a mount waits for its server.
-    protected override bool HasState(string directory) =>
-        MountTable.At(directory) is { } mount && mount.FileSystem.StartsWith("fuse.", StringComparison.Ordinal)
-        || Directory.Exists(directory)
-            && Directory.EnumerateFileSystemEntries(directory).Any(entry => Path.GetFileName(entry) != "lost+found");
+    protected override bool HasState(string directory) => HasData(directory);
 
     protected override IEnumerable<(string Key, string Message)> CheckNewState(
         RoleSpec role,

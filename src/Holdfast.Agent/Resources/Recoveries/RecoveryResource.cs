@@ -46,6 +46,7 @@ internal sealed class RecoveryResource(ResourceContext context, RecoveryResource
     // The process is announced only when it serves, so that an earlier exit is reported here, with its cause.
     public async Task OnlineAsync(CancellationToken cancellationToken)
     {
+        await context.VerifyDataAsync(cancellationToken);
         if (Replica is { } replica)
             await replica.AttachAsync(cancellationToken);
         while (true)
