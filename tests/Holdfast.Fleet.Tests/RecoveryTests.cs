@@ -34,6 +34,7 @@ public sealed class RecoveryTests : OffsiteTest
         await DeclareAsync(server);
 
         Assert.Equal((3, 3, 0), (result.Machines, result.Snapshots, result.Warnings.Count));
+        Assert.False(result.IsIncomplete);
         Assert.Equal(arrivals, await ArrivalsAsync());
         Assert.Equal(lastBackup, (await StatusAsync()).Jobs[0].LastBackup);
         Assert.Equal("newer than the records", (await machine.ResticAsync("dump", "latest", "/file")).Succeeded());
@@ -141,6 +142,7 @@ public sealed class RecoveryTests : OffsiteTest
         await Server.Maintenance.RepairAsync(default);
 
         Assert.Equal((1, snapshots.Count), (result.Snapshots, (await SnapshotsAsync()).Length));
+        Assert.True(result.IsIncomplete);
     }
 
     [Fact]

@@ -107,6 +107,7 @@ internal sealed class ItemJobs(ClusterBackup backup, RebuildMapping mapping)
 
         List<string> options = ["--vault", vault.Location, "--password-file", vault.PasswordFile, "--id", id];
         options.AddRange("--configuration-time", backup.TakenAt.ToString("O", CultureInfo.InvariantCulture));
+        options.Add("--allow-incomplete");
         if (server.Text("user") is { } user)
             options.AddRange("--user", user);
         return item with

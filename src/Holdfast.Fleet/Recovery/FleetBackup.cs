@@ -18,4 +18,8 @@ public sealed record FleetRecoveryRequest(string FleetId, string Directory)
     public string? Owner { get; init; }
 }
 
-public sealed record FleetRecoveryResult(int Machines, int Snapshots, IReadOnlyList<string> Warnings);
+public sealed record FleetRecoveryResult(int Machines, int Snapshots, IReadOnlyList<string> Warnings)
+{
+    /// <summary>Gets whether records or snapshots could not be recovered. The warnings name them.</summary>
+    public bool IsIncomplete { get; init; }
+}

@@ -112,7 +112,7 @@ public sealed class FleetRecovery(string location, VaultConnectOptions connect, 
         if (owner is not null)
             Give(new(directory), owner);
         state.Save(new(now, request.IsRehearsal));
-        return new(count, snapshots, warnings);
+        return new(count, snapshots, warnings) { IsIncomplete = warnings.Count > 0 };
     }
 
     /// <summary>Whether the directory already has the fleet.</summary>

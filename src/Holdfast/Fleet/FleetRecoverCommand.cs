@@ -24,6 +24,12 @@ internal sealed class FleetRecoverCommand
         HelpName = "TIME",
     };
 
+    // For the job of 'holdfast recover cluster', which must continue with whatever is left.
+    private readonly Option<bool> _allowIncomplete = new("--allow-incomplete")
+    {
+        Description = "Exit with 0 even if some records or snapshots cannot be recovered.",
+    };
+
     public Verb Create()
     {
         var verb = new Verb(
@@ -38,6 +44,7 @@ internal sealed class FleetRecoverCommand
             _configured,
             _rehearse,
             _pauseOnly,
+            _allowIncomplete,
         };
         return _access.AddTo(verb).Does(RunAsync);
     }
@@ -73,5 +80,14 @@ internal sealed class FleetRecoverCommand
                     + $"the records of {Phrases.Instant(backup.Time)}. Machines connect to {backup.Url}. {Paused}"
             )
         );
+        if (result.IsIncomplete && !run.Get(_allowIncomplete))
+        {
+            throw new HoldfastException(
+                ErrorKind.Conflict,
+                "fleet.recovery-incomplete",
+                "Some records or snapshots could not be recovered.",
+                "The warnings name them. The server can start with the rest."
+            );
+        }
     }
 }

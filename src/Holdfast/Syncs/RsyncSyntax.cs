@@ -17,11 +17,24 @@ internal static class RsyncSyntax
 
         // In rsync, -h formats sizes. Showing the help instead would end a script's sync with success.
         var hasGroupedH = words.Any(word => Letters(word).Contains("-h"));
-        if (parsed.Action is HelpWithExamples && (hasGroupedH || RsyncOptions.FlagsOf(parsed).NamesAttributes))
+        var hasPathsAndH = words.Contains("-h") && parsed.GetResult(command.Arguments[1]) is { Tokens.Count: > 0 };
+        var flags = RsyncOptions.FlagsOf(parsed);
+        if (
+            parsed.Action is HelpWithExamples
+            && (hasGroupedH || flags.NamesAttributes || (hasPathsAndH && flags.IsRecursive))
+        )
         {
             root.Options.OfType<HelpOption>().Single().Aliases.Remove("-h");
             ArgumentOrder.Find(command, SyncRunOptions.HumanReadable)!.Aliases.Add("-h");
             parsed = HoldfastCommandLine.Parse(root, arguments);
+        }
+        else if (parsed.Action is HelpWithExamples && hasPathsAndH)
+        {
+            throw new UsageException(
+                "conflicting-options",
+                "-h is ambiguous beside SOURCE and DEST. Nothing was synced.",
+                $"Use --help or {SyncRunOptions.HumanReadable}."
+            );
         }
 
         // The parser takes an unknown letter in -avc, or the value in --delete=yes, for one more path.

@@ -25,7 +25,8 @@ internal static class FindCommand
                 await using var opened = await access.OpenAsync(run, cancellationToken);
                 var browser = new SnapshotBrowser(
                     await opened.ReadableAsync(cancellationToken), run.Report.Warn, run.Surroundings.Time);
-                var all = await opened.SnapshotsAsync(cancellationToken);
+                var (all, incomplete) = await LockedVault.ListAsync(
+                    run, opened.Repository, run.Get(snapshots), cancellationToken);
                 var matched = false;
                 foreach (var snapshot in await filter.ChooseAsync(run, all, run.Get(snapshots), cancellationToken))
                 {
@@ -40,6 +41,7 @@ internal static class FindCommand
                     if (!first) run.Report.Line();
                 }
 
+                if (incomplete is not null) throw incomplete;
                 if (!matched)
                     run.Report.Warn("No files match. To find a part of a name in any case, use -i '*PART*'.");
             });

@@ -45,6 +45,16 @@ internal sealed class LockedVault(OpenedVault opened, VaultLock held) : IAsyncDi
     public static Task<IReadOnlyList<Snapshot>> SnapshotsAsync(Invocation run, VaultRepository vault, CancellationToken cancellationToken) =>
         SnapshotFiles.ListAsync(vault, LeftOut(run), cancellationToken);
 
+    /// <summary>All readable snapshots, and the error to end with if a command needs all but cannot read some.</summary>
+    /// <param name="names">The snapshots that the command is limited to.</param>
+    public static async Task<(IReadOnlyList<Snapshot> All, HoldfastException? Incomplete)> ListAsync(
+        Invocation run, VaultRepository vault, string[] names, CancellationToken cancellationToken)
+    {
+        var (all, unreadable) = await SnapshotCopy.ListAsync(vault, run.Report.Warn, cancellationToken);
+        return (all, unreadable is null || names.Length > 0 ? null : new(ErrorKind.Conflict, "snapshot.some-unreadable",
+            "The snapshots that cannot be read were skipped.", "The warnings name them. Run 'holdfast vault check'."));
+    }
+
     /// <summary>What tells the person of a snapshot that cannot be read.</summary>
     public static Action<VaultFile, HoldfastException> LeftOut(Invocation run) => VaultWarnings.LeftOut(run.Report.Warn);
 

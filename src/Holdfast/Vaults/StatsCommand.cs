@@ -16,7 +16,9 @@ internal static class StatsCommand
             {
                 await using var opened = await access.OpenAsync(run, cancellationToken);
                 var vault = await opened.LockedAsync(cancellationToken);
-                var statistics = await VaultStatistics.CountAsync(vault, await filter.ChooseAsync(run, await LockedVault.SnapshotsAsync(run, vault, cancellationToken), run.Get(names), cancellationToken), cancellationToken);
+                var (all, incomplete) = await LockedVault.ListAsync(run, vault, run.Get(names), cancellationToken);
+                var chosen = await filter.ChooseAsync(run, all, run.Get(names), cancellationToken);
+                var statistics = await VaultStatistics.CountAsync(vault, chosen, cancellationToken);
                 run.Report.Result(statistics, BrowsingJson.Default.VaultStatistics, counted =>
                 {
                     run.Report.Line($"snapshots:     {counted.Snapshots}");
@@ -24,6 +26,7 @@ internal static class StatsCommand
                     run.Report.Line($"in the vault:  {SizeText.Format(counted.RawBytes)} in {Plural.Of(counted.Blobs, "blob")}");
                     run.Report.Line(string.Create(CultureInfo.InvariantCulture, $"compression:   saves {counted.CompressionSaving:P0} of {SizeText.Format(counted.UncompressedBytes)}"));
                 });
+                if (incomplete is not null) throw incomplete;
             });
     }
 }

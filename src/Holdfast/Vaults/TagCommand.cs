@@ -28,7 +28,8 @@ internal static class TagCommand
                 await using var vault = await access.OpenAsync(run, cancellationToken);
                 await using var held = run.IsDryRun ? null
                     : await VaultLock.ExcludeBrieflyAsync(vault.Repository, run.Surroundings.Time, cancellationToken);
-                var all = await LockedVault.SnapshotsAsync(run, vault.Repository, cancellationToken);
+                var (all, incomplete) = await LockedVault.ListAsync(
+                    run, vault.Repository, run.Get(names), cancellationToken);
                 var chosen = await choice.ChooseAsync(run, all, run.Get(names), cancellationToken);
                 if (run.IsDryRun)
                 {
@@ -37,6 +38,7 @@ internal static class TagCommand
                                   where after is not null
                                   select $"Would change the tags of {before.ShortId} from [{string.Join(',', before.Tags)}] to [{string.Join(',', after.Tags)}].";
                     DryRun.Show(run, effects.DefaultIfEmpty("No snapshot would change."));
+                    if (incomplete is not null) throw incomplete;
                     return;
                 }
 
@@ -46,6 +48,7 @@ internal static class TagCommand
                     foreach (var (_, before, after) in changes) run.Report.Info($"{before[..8]} is now {after![..8]}.");
                     run.Report.Info($"{Phrases.Count(changes.Length, "snapshot was", "snapshots were")} changed.");
                 });
+                if (incomplete is not null) throw incomplete;
             });
     }
 

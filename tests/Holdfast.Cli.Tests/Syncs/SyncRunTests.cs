@@ -77,7 +77,8 @@ public sealed class SyncRunTests : IDisposable
     }
 
     [Theory]
-    [InlineData("run A B -h", false)]
+    [InlineData("run -h", false)]
+    [InlineData("run -r -h A/ B", true)]
     [InlineData("run -a A/ B --help", false)]
     [InlineData("run -a -h A/ B", true)]
     [InlineData("run A B --verbose=true", true)]
@@ -89,6 +90,16 @@ public sealed class SyncRunTests : IDisposable
         var ran = await SyncAsync(line);
 
         Assert.Equal((0, "", copies), (ran.Exit, ran.Error, File.Exists(Path.Join(B, "file"))));
+    }
+
+    [Fact]
+    public async Task An_ambiguous_h_beside_paths_fails_and_copies_nothing()
+    {
+        await File.WriteAllTextAsync(Path.Join(A, "file"), "text");
+
+        var ran = await SyncAsync("run A B -h");
+
+        Assert.Equal((2, false), (ran.Exit, File.Exists(Path.Join(B, "file"))));
     }
 
     [Theory]

@@ -31,12 +31,8 @@ internal static class EnrollmentCommands
                         options.Allowed(run),
                         cancellationToken
                     );
-                    run.Report.Done(
-                        new($"Enrolled as {config}.")
-                        {
-                            Warning = await StartServiceAsync(directory, cancellationToken),
-                        }
-                    );
+                    run.Report.Done(new($"Enrolled as {config}.") { Warning = WarningFor(directory) });
+                    await StartServiceAsync(directory, cancellationToken);
                 }
             );
     }
@@ -97,7 +93,8 @@ internal static class EnrollmentCommands
                         $"Enrolled as {config}, and deleted the cluster's keys from {state}.\n"
                         + "Its syncs and WAL backups have ended. If PostgreSQL here archives to a spool, turn that off, or the disk will fill.\n"
                         + $"Root on this machine could read every sealed secret. On a cluster node:{string.Concat(steps)}";
-                    run.Report.Done(new(message) { Warning = await StartServiceAsync(directory, cancellationToken) });
+                    run.Report.Done(new(message) { Warning = WarningFor(directory) });
+                    await StartServiceAsync(directory, cancellationToken);
                 }
             );
     }
@@ -150,24 +147,15 @@ internal static class EnrollmentCommands
     private static bool HasService(MachineDirectory directory) =>
         directory.Location == MachineDirectory.Default && SystemdUnits.IsInstalled(SystemdUnits.Fleet);
 
-    // Returns a warning if nothing runs the backups.
-    private static async Task<string?> StartServiceAsync(
-        MachineDirectory directory,
-        CancellationToken cancellationToken
-    )
-    {
-        if (!HasService(directory))
-            return "No service was started. Backups need 'holdfast fleet run --continuous' to be running.";
-        try
-        {
-            await SystemdUnits.SwitchAsync(SystemdUnits.Fleet, on: true, cancellationToken);
-            return null;
-        }
-        catch (HoldfastException error)
-        {
-            return $"No backups will run. {error.Message} {error.Hint}";
-        }
-    }
+    private static string? WarningFor(MachineDirectory directory) =>
+        HasService(directory)
+            ? null
+            : "No service was started. Backups need 'holdfast fleet run --continuous' to be running.";
+
+    private static Task StartServiceAsync(MachineDirectory directory, CancellationToken cancellationToken) =>
+        HasService(directory)
+            ? SystemdUnits.SwitchAsync(SystemdUnits.Fleet, on: true, cancellationToken)
+            : Task.CompletedTask;
 
     private sealed class EnrollmentOptions
     {
