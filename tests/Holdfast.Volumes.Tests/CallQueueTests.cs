@@ -23,7 +23,8 @@ public sealed class CallQueueTests
         Assert.True(first.IsCompleted && second.IsCompleted);
         Assert.All(await Task.WhenAll(first, second), reply => Assert.Equal(Errno.InputOutput, reply.Error));
 
-        Task<Reply> CloseAsync() => calls.SubmitAsync(new(new(Operation.Sync)) { IsRelease = true, IsSyncOnClose = true });
+        Task<Reply> CloseAsync() =>
+            calls.SubmitAsync(new(new(Operation.Sync)) { IsRelease = true, IsSyncOnClose = true });
     }
 
     private sealed class ManualTime : TimeProvider

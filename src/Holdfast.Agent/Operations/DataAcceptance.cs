@@ -65,7 +65,10 @@ internal static class DataAcceptance
             writes = writes.Add(new(key, null));
         }
 
-        return (new(conditions, writes), problem.Message + ResourceData.DescribeEmptyStart(Require(view, role, resource)));
+        return (
+            new(conditions, writes),
+            problem.Message + ResourceData.DescribeEmptyStart(Require(view, role, resource))
+        );
     }
 
     private static (StoreTransaction Transaction, string Change) Reinstate(

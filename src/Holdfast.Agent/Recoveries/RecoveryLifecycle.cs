@@ -277,7 +277,8 @@ internal sealed class RecoveryLifecycle(
         {
             return (await nodes.DiscardAsync(node, discard, cancellationToken)).Message;
         }
-        catch (HoldfastException error) when (error.Code == "recovery.in-use" && recovery.State != RecoveryState.Stopped)
+        catch (HoldfastException error)
+            when (error.Code == "recovery.in-use" && recovery.State != RecoveryState.Stopped)
         {
             // A target that was starting had no status, so only its state directory has shown the reservation.
             await ResumeAsync(recovery, cancellationToken);

@@ -36,7 +36,9 @@ public sealed class ScsiTarget
     /// <summary>Returns the initiators that hold a reservation in the state of a stopped target.</summary>
     /// <exception cref="HoldfastException"><c>iscsi.state-*</c>.</exception>
     public static IReadOnlyList<string> ListInitiatorsIn(string statePath) =>
-        NamesOf(Enumerable.Range(0, MaxLuns).SelectMany(lun => ReservationFile.Of(statePath, lun).Load().ListHolders()));
+        NamesOf(
+            Enumerable.Range(0, MaxLuns).SelectMany(lun => ReservationFile.Of(statePath, lun).Load().ListHolders())
+        );
 
     /// <summary>Returns the initiators that are logged in or hold a reservation.</summary>
     public IReadOnlyList<string> ListInitiators() =>

@@ -82,7 +82,9 @@ public sealed class PowerCutTests
         await lab.Workspace.BackUpAsync(lab.Source);
         var disk = await CreateDiskAsync(lab);
         var server = await lab.StartAsync(InstantLab.Paused);
-        (await lab.Workspace.HoldfastAsync("restore", $"latest:{lab.Source}", "--target", $"{lab.Target}/a/b")).Succeeded();
+        (
+            await lab.Workspace.HoldfastAsync("restore", $"latest:{lab.Source}", "--target", $"{lab.Target}/a/b")
+        ).Succeeded();
 
         await CutAsync(lab, disk, server, Task.CompletedTask);
         await lab.FinishAsync(await lab.StartAsync(InstantLab.Unlimited));

@@ -121,7 +121,11 @@ internal sealed partial class DataGuard(NodeName node, IClusterStore store, Clus
             var next = record?.AfterCheck(node, found) ?? DataRecords.Expect(role, resource, kind, found);
             if (!await TryStoreAsync(view, role, resource, next, cancellationToken))
                 return UnsettledInterval;
-            if (record is null && view.Data.GetValueOrDefault(next.Unit()).Value is { Location: not "" } old && !old.Matches(found))
+            if (
+                record is null
+                && view.Data.GetValueOrDefault(next.Unit()).Value is { Location: not "" } old
+                && !old.Matches(found)
+            )
             {
                 addEvent(
                     "resource.data-changed",

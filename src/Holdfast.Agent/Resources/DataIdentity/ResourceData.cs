@@ -54,7 +54,9 @@ internal static class ResourceData
     /// <summary>Whether a record is about this resource. That of an instant restore has its target as the ID.</summary>
     public static bool Applies(DataRecord record, ResourceSpec resource) =>
         record.Kind == KindByType[resource.Type]
-        && (resource.Type != InstantRestoreType.TypeName || record.Ids.Contains(RecoveryResourceType.StateOf(resource)));
+        && (
+            resource.Type != InstantRestoreType.TypeName || record.Ids.Contains(RecoveryResourceType.StateOf(resource))
+        );
 
     /// <summary>Says what a start without the recorded data does, after a space; empty if that is obvious.</summary>
     public static string DescribeEmptyStart(ResourceSpec resource) =>
