@@ -61,7 +61,7 @@ internal static class ResourceData
     /// <summary>Says what a start without the recorded data does, after a space; empty if that is obvious.</summary>
     public static string DescribeEmptyStart(ResourceSpec resource) =>
         resource.Type == InstantRestoreType.TypeName
-            ? " The resource then restores its old backup again, without any later changes."
+            ? " A start without that data restores the old backup again, which lacks all later changes."
             : "";
 
     /// <summary>Whether an ID names a raw image. Unlike qcow2, that looks new once its guest discards it.</summary>
