@@ -45,7 +45,7 @@ internal sealed class LockedVault(OpenedVault opened, VaultLock held) : IAsyncDi
     public static Task<IReadOnlyList<Snapshot>> SnapshotsAsync(Invocation run, VaultRepository vault, CancellationToken cancellationToken) =>
         SnapshotFiles.ListAsync(vault, LeftOut(run), cancellationToken);
 
-    /// <summary>All readable snapshots, and the error to end with if a command needs all but cannot read some.</summary>
+    /// <summary>The readable snapshots, and the error to end with if a command needs others too.</summary>
     /// <param name="names">The snapshots that the command is limited to.</param>
     public static async Task<(IReadOnlyList<Snapshot> All, HoldfastException? Incomplete)> ListAsync(
         Invocation run, VaultRepository vault, string[] names, CancellationToken cancellationToken)
