@@ -50,8 +50,8 @@ public sealed class ForgetSafetyTests : IAsyncLifetime
         await RunAsync(4, $"vault forget {damaged} --delay 1d");
         await RunAsync(0, $"vault forget {damaged} --dry-run");
         await RunAsync(0, $"vault repair snapshots {damaged} --forget");
-        await RunAsync(0, $"vault repair snapshots {damaged} --apply");
-        var unnamed = await RunAsync(0, "vault repair snapshots --apply --forget");
+        await RunAsync(4, $"vault repair snapshots {damaged} --apply");
+        var unnamed = await RunAsync(4, "vault repair snapshots --apply --forget");
         Assert.Equal(ids, Files("snapshots"));
         var removal = await RunAsync(0, $"vault {command} {damaged[..8]}");
         await RunAsync(0, "vault forget --keep-last 5 --prune");

@@ -14,6 +14,7 @@ internal sealed partial class Comparison
     {
         var vaults = Directory.CreateDirectory(Path.Combine(folder, "vaults")).FullName;
         var tools = Tools(["restic", "holdfast"])
+            .Select(OrRelease)
             .Select(tool =>
                 tool with
                 {
@@ -31,7 +32,7 @@ internal sealed partial class Comparison
         if (parts.Contains("local"))
             MeasureSteps("", realTree, tools, empty.Url);
 
-        var program = tools.OfType<Ours>().Single().Program;
+        var program = tools.OfType<Ours>().Last().Program;
         foreach (var (_, milliseconds) in RoundTrips.Where(trip => parts.Contains(trip.Part)))
         {
             using var server = new RestServer(program, vaults, TimeSpan.FromMilliseconds(milliseconds));
@@ -58,8 +59,14 @@ internal sealed partial class Comparison
             }
         }
 
-        PrintHeadline(_steps[firstStep..], empty.Url);
+        PrintHeadline(_steps[firstStep..], empty.Url, tools[0].Name);
     }
+
+    /// <summary>With <c>--release</c>, the last release takes the place of restic.</summary>
+    private static Tool OrRelease(Tool tool) =>
+        tool is Restic && Environment.GetEnvironmentVariable("HOLDFAST_BENCH_RELEASE") is { } program
+            ? new Ours(program, tool.Vault, tool.PasswordFile) { Name = "release" }
+            : tool;
 
     private void MeasureSteps(string prefix, string source, List<Tool> tools, string emptyVault)
     {
@@ -88,7 +95,7 @@ internal sealed partial class Comparison
     private void MeasureCopies(List<Tool> tools, string emptyVault)
     {
         var (source, added) = (Path.Combine(folder, "source-vault"), Path.Combine(folder, "added"));
-        var writer = tools.OfType<Ours>().Single() with { Vault = source, Url = source };
+        var writer = tools.OfType<Ours>().Last() with { Vault = source, Url = source };
         DataSets.MakeSmallFiles(added, 1000);
         Execute("cp", "-a", emptyVault, source);
         Cost.Of(writer.Backup(realTree), writer.Environment);
@@ -113,19 +120,19 @@ internal sealed partial class Comparison
         Console.WriteLine($"Comparing a backup with 1,000 earlier ones takes {SuspectCost.Milliseconds():0.0} ms.");
     }
 
-    private void PrintHeadline(List<string> steps, string emptyVault)
+    private void PrintHeadline(List<string> steps, string emptyVault, string name)
     {
         using var key = JsonDocument.Parse(File.ReadAllBytes(Directory.GetFiles(Path.Combine(emptyVault, "keys"))[0]));
         var (n, r, p) = (Parameter("N"), Parameter("r"), Parameter("p"));
         var size = Median(_megabytes[(steps[0], "holdfast")]);
-        var peerSize = Median(_megabytes[(steps[0], "restic")]);
-        Print($"Runs: {runs}. scrypt: N={n}, r={r}, p={p}. Vault: {size:0} MB, {size / peerSize:0.000} × restic's.");
+        var peerSize = Median(_megabytes[(steps[0], name)]);
+        Print($"Runs: {runs}. scrypt: N={n}, r={r}, p={p}. Vault: {size:0} MB, {size / peerSize:0.000} × {name}'s.");
         Console.WriteLine();
-        Console.WriteLine("| Step | restic, s | Holdfast, s | Time ratio | CPU ratio | Peak MB | Memory ratio |");
+        Console.WriteLine($"| Step | {name}, s | Holdfast, s | Time ratio | CPU ratio | Peak MB | Memory ratio |");
         Console.WriteLine("| --- | --: | --: | --: | --: | --: | --: |");
         foreach (var step in steps)
         {
-            var (peer, ours) = (MedianCost(step, "restic"), MedianCost(step, "holdfast"));
+            var (peer, ours) = (MedianCost(step, name), MedianCost(step, "holdfast"));
             var (wall, cpu, peak) = (ours.Wall / peer.Wall, ours.Cpu / peer.Cpu, ours.PeakMegabytes);
             var memory = peak / peer.PeakMegabytes;
             Print(

@@ -29,7 +29,7 @@ internal sealed class ServiceFeature(NodeContext node, OperationsFeature operati
             node.Name,
             node.Feed,
             new(node.Options.StateDirectory),
-            reporter,
+            reporter.PublishMountPointsAsync,
             () => (node.Condition.LeftBehind ?? node.Condition.Excluded) is not null,
             node.Journal,
             node.Time

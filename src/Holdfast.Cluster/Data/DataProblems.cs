@@ -85,7 +85,7 @@ public static class DataProblems
             ),
             _ => (
                 $"data in {(record.Ids.IsEmpty ? record.Location : string.Join(" and ", record.Ids.Except(found)))}, "
-                    + $"but node {node} finds a blank image or none",
+                    + $"but node {node} finds it empty or missing",
                 "Mount its storage, or restore it with 'holdfast restore'."
             ),
         };

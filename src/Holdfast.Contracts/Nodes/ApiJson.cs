@@ -118,4 +118,5 @@ namespace Holdfast.Contracts.Nodes;
 [JsonSerializable(typeof(IReadOnlyList<ClusterEvent>))]
 [JsonSerializable(typeof(JournalPage))]
 [JsonSerializable(typeof(RoleRecovery))]
+[JsonSerializable(typeof(Policies.PolicyClaims))]
 public sealed partial class ApiJson : JsonSerializerContext;

@@ -25,7 +25,6 @@ namespace Holdfast.Contracts.Policies;
 [JsonSerializable(typeof(ExpireResult))]
 [JsonSerializable(typeof(AcceptChangeRequest))]
 [JsonSerializable(typeof(AcceptChangeResult))]
-[JsonSerializable(typeof(PolicyClaims))]
 [JsonSerializable(typeof(MissingReport))]
 [JsonSerializable(typeof(AcceptLossRequest))]
 [JsonSerializable(typeof(AcceptLossResult))]

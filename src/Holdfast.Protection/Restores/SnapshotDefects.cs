@@ -55,11 +55,10 @@ public static class SnapshotDefects
         var other = good is null
             ? "The vault has no good snapshot of that data."
             : $"The newest good snapshot is {SnapshotSelector.Describe(good)}.";
-        return new(
-            ErrorKind.Conflict,
-            isSuspect ? "restore.latest-suspect" : "restore.latest-empty",
-            NameText.ForPeople($"The latest snapshot, {SnapshotSelector.Describe(newest)}, {defect}. {other}"),
-            $"Nothing was changed. Instead of 'latest', give the ID of the snapshot that you want, such as {(good ?? newest).ShortId}."
-        );
+        var message = NameText.ForPeople($"{SnapshotSelector.Describe(newest)}, {defect}. {other}");
+        var hint = $"Nothing was changed. Instead of 'latest', give a snapshot ID, such as {(good ?? newest).ShortId}.";
+        return isSuspect
+            ? new HoldfastException(ErrorKind.Conflict, "restore.latest-suspect", $"The latest snapshot, {message}", hint)
+            : new HoldfastException(ErrorKind.Conflict, "restore.latest-empty", $"The latest snapshot, {message}", hint);
     }
 }

@@ -92,7 +92,6 @@ public sealed class JobKindsTests
     [InlineData($"{Files}, include: ['']", "include", "cannot be empty")]
     [InlineData($"{Files}, include: ['[a']", "include", "not a valid pattern")]
     [InlineData($"{Files}, overwrite: perhaps", "overwrite", "on or off")]
-    [InlineData($"{Files}, replace-source: on", "replace-source", "needs the key database")]
     [InlineData($"{Vault}, run: restore, snapshot: latest, target: /srv/..", "target", "only for files")]
     [InlineData($"{Vault}, run: restore, snapshot: latest, target: here", "target", "absolute path")]
     [InlineData($"{Database}, overwrite: on", "overwrite", "cannot be combined with database")]

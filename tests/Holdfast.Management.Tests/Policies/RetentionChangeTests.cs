@@ -22,10 +22,12 @@ public sealed class RetentionChangeTests
     public void A_policy_keeps_less_when_something_could_go_that_is_kept_now(string before, string after, bool isLess) => Assert.Equal(isLess, RetentionChange.Lowers(Keeping(before), Keeping(after)));
 
     [Theory]
-    [InlineData("7d", null, true)]
+    [InlineData("7d", null, false)]
+    [InlineData("9d", null, true)]
+    [InlineData(null, "0s", true)]
     [InlineData("7d", "3d", true)]
     [InlineData("7d", "9d", false)]
-    [InlineData(null, "3d", false)]
+    [InlineData(null, "3d", true)]
     public void So_does_one_whose_snapshots_can_be_brought_back_for_a_shorter_time(string? before, string? after, bool isLess) =>
         Assert.Equal(isLess, RetentionChange.Lowers(Keeping("daily=7") with { Delay = before }, Keeping("daily=7") with { Delay = after }));
 

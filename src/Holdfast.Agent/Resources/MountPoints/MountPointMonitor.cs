@@ -1,6 +1,6 @@
 using Holdfast.Agent.Events;
-using Holdfast.Agent.Services;
 using Holdfast.Cluster.Naming;
+using Holdfast.Cluster.Nodes;
 using Holdfast.Store.Registry;
 
 namespace Holdfast.Agent.Resources.MountPoints;
@@ -13,7 +13,7 @@ internal sealed class MountPointMonitor(
     NodeName node,
     ClusterFeed feed,
     MountPointLocks locks,
-    ServiceReporter reporter,
+    Func<ServiceProblem[], CancellationToken, Task> publish,
     Func<bool> hasLeft,
     EventJournal journal,
     TimeProvider time
@@ -78,6 +78,6 @@ internal sealed class MountPointMonitor(
             join finding in findings on mount.Path equals finding.Path
             where finding.Error is null
             select MountPointRules.Describe(mount.Role, node, finding);
-        await reporter.PublishMountPointsAsync([.. problems], cancellationToken);
+        await publish([.. problems], cancellationToken);
     }
 }

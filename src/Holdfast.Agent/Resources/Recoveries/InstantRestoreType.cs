@@ -22,7 +22,7 @@ internal sealed partial class InstantRestoreType()
 
     private static readonly RecoveryKey Ownership = new(
         "ownership-by-name",
-        "yes finds the owners of files by name, and no keeps their numbers. "
+        "Whether to find the owners of files by name (yes) or keep their numbers (no). "
             + "By default, the start fails if a number belongs to another account here."
     )
     {

@@ -54,7 +54,7 @@ public sealed record RestoreJob(
                 Text("delete", "Delete files that the snapshot lacks: on or off (the default). It needs overwrite."),
                 Text(
                     "ownership-by-name",
-                    "on finds owners and the accounts in ACLs by name, and off keeps their numbers. "
+                    "Whether to find owners and the accounts in ACLs by name (on) or keep their numbers (off). "
                         + "By default, the restore stops if a number belongs to another account here."
                 ),
                 Text(
