@@ -4,7 +4,7 @@ namespace Holdfast.Cli.Tests;
 public sealed class RepairTests
 {
     [Fact]
-    public async Task A_repair_that_lost_data_succeeds_and_says_so()
+    public async Task A_repair_that_lost_data_fails_and_says_so()
     {
         using var scratch = await ScratchVault.MakeAsync();
         scratch.Write("data/a.txt", "one");
@@ -16,7 +16,7 @@ public sealed class RepairTests
         var repaired = await scratch.RunAsync("vault", "repair", "snapshots", "--apply");
 
         Assert.Matches("\"dataLost\": ?true", rehearsed.Out);
-        Assert.Equal(0, repaired.Exit);
+        Assert.Equal(4, repaired.Exit);
         Assert.Contains("Repaired, but data was lost.", repaired.Out, StringComparison.Ordinal);
     }
 

@@ -58,7 +58,17 @@ public static class SnapshotDefects
         var message = NameText.ForPeople($"{SnapshotSelector.Describe(newest)}, {defect}. {other}");
         var hint = $"Nothing was changed. Instead of 'latest', give a snapshot ID, such as {(good ?? newest).ShortId}.";
         return isSuspect
-            ? new HoldfastException(ErrorKind.Conflict, "restore.latest-suspect", $"The latest snapshot, {message}", hint)
-            : new HoldfastException(ErrorKind.Conflict, "restore.latest-empty", $"The latest snapshot, {message}", hint);
+            ? new HoldfastException(
+                ErrorKind.Conflict,
+                "restore.latest-suspect",
+                $"The latest snapshot, {message}",
+                hint
+            )
+            : new HoldfastException(
+                ErrorKind.Conflict,
+                "restore.latest-empty",
+                $"The latest snapshot, {message}",
+                hint
+            );
     }
 }

@@ -60,8 +60,8 @@ public sealed class RecoveryWorkerTests : IAsyncLifetime
     {
         string[] restore = ["restore", "latest", "--include", Source, "--target"];
 
-        var text = await HoldfastAsync([.. restore, _folder.In("text"), "--include", "/typo"]);
-        var json = await HoldfastAsync([.. restore, _folder.In("json"), "--include", "/typo", "--json"]);
+        var text = await HoldfastAsync([.. restore, _folder.In("text"), "--include", "/typo"], exit: 3);
+        var json = await HoldfastAsync([.. restore, _folder.In("json"), "--include", "/typo", "--json"], exit: 3);
         var whole = await HoldfastAsync([.. restore, _folder.In("whole"), "--json"]);
 
         Assert.Contains("Incomplete restore of 1 file", text, StringComparison.Ordinal);
@@ -80,7 +80,7 @@ public sealed class RecoveryWorkerTests : IAsyncLifetime
         var result = await RunAsync(new RepairJob(Vault, RepairPart.Index, []));
         var again = await RunAsync(new RepairJob(Vault, RepairPart.Index, [], ReadAllPacks: true));
 
-        Assert.Equal((true, RunStatus.Incomplete), (result.Completed, StatusOf(result)));
+        AssertIncomplete("repair.data-lost", result);
         Assert.Contains("Data was lost: 1 indexed blob", result.Reason, StringComparison.Ordinal);
         Assert.Equal(RunStatus.Completed, StatusOf(again));
     }
@@ -223,7 +223,7 @@ public sealed class RecoveryWorkerTests : IAsyncLifetime
         Assert.Contains("without the lost data", snapshots.Reason, StringComparison.Ordinal);
         AssertIncomplete("restore.snapshot-repaired", restored);
         Assert.True(File.Exists(Restored));
-        var summary = await HoldfastAsync("restore", "latest", "--target", _folder.In("again"), "--verify");
+        var summary = await HoldfastAsync(["restore", "latest", "--target", _folder.In("again"), "--verify"], exit: 4);
         Assert.Contains(
             "Verified 1 file; the snapshot was repaired and lacks data.",
             summary,
@@ -313,7 +313,9 @@ public sealed class RecoveryWorkerTests : IAsyncLifetime
         return HoldfastAsync("backup", Source);
     }
 
-    private async Task<string> HoldfastAsync(params string[] arguments)
+    private Task<string> HoldfastAsync(params string[] arguments) => HoldfastAsync(arguments, exit: 0);
+
+    private async Task<string> HoldfastAsync(string[] arguments, int exit)
     {
         var run = await BuiltProgram.RunAsync([
             .. arguments,
@@ -322,7 +324,7 @@ public sealed class RecoveryWorkerTests : IAsyncLifetime
             "--password-file",
             Vault.PasswordFile,
         ]);
-        Assert.True(run.Exit == 0, run.Error);
+        Assert.True(run.Exit == exit, run.Error);
         return run.Out;
     }
 }
