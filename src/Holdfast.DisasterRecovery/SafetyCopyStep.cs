@@ -18,7 +18,9 @@ internal static class SafetyCopyStep
             null
         );
 
-    /// <summary>Adds a safety copy of each disk that holds data to a plan. One that cannot be saved blocks it.</summary>
+    /// <summary>
+    /// Adds a safety copy of each disk that holds data to a plan. One that cannot be saved blocks it.
+    /// </summary>
     /// <param name="disks">Each with a name that is unique in the plan.</param>
     public static async Task<RecoveryPlan> AddAsync(
         DisasterRecoveryContext context,
@@ -34,7 +36,8 @@ internal static class SafetyCopyStep
         if (!options.ContainsKey(SkipOption.Name))
             return Add(plan, used, await VaultSpace.ProbeAsync(context, cancellationToken));
         var losses = used.Select(one =>
-            $"The contents of the disk for {one.Item} are lost. No safety copy is saved, because --{SkipOption.Name} is given."
+            $"The contents of the disk for {one.Item} are lost. No safety copy is saved, because "
+                + $"--{SkipOption.Name} is given."
         );
         return plan with { Warnings = [.. plan.Warnings, .. losses] };
     }

@@ -5,7 +5,9 @@ using Holdfast.Vault.Snapshots;
 
 namespace Holdfast.DisasterRecovery;
 
-/// <summary>Adds what all scenarios share: the options that select snapshots, recovery keys, and their warnings.</summary>
+/// <summary>
+/// Adds what all scenarios share: the options that select snapshots, recovery keys, and their warnings.
+/// </summary>
 internal sealed class SelectingScenario(IDisasterScenario inner) : IDisasterScenario
 {
     public ScenarioInfo Info { get; } =

@@ -30,7 +30,9 @@ internal static class SuspectOption
             ? text
             : throw ScenarioErrors.InvalidOption(Name, $"must be {LastGood} or {Newest}.");
 
-    /// <summary>An item without a good snapshot keeps a suspect one, so that it stays in the plan and blocks it.</summary>
+    /// <summary>
+    /// An item without a good snapshot keeps a suspect one, so that it stays in the plan and blocks it.
+    /// </summary>
     public static SnapshotSelector Apply(SnapshotSelector selector, string? choice) =>
         choice == LastGood ? selector with { Tolerated = Objection.None, LastResort = Objection.Suspect } : selector;
 
@@ -48,7 +50,8 @@ internal static class SuspectOption
             where selector.IsSuspect(one.Snapshot)
             group one.Item by one.Snapshot into items
             let good = selector.Select(SuspectSnapshots.Before(items.Key, selector.Known), "").Snapshot
-            let text = $"Snapshot {SnapshotSelector.Describe(items.Key)} of {string.Join(", ", items.Distinct())} is suspect: "
+            let text =
+                $"Snapshot {SnapshotSelector.Describe(items.Key)} of {string.Join(", ", items.Distinct())} is suspect: "
                 + "most files were replaced with data that looks encrypted. "
                 + (
                     good is null
@@ -62,7 +65,8 @@ internal static class SuspectOption
             return plan with { Warnings = [.. plan.Warnings, .. texts] };
         var choice = suspect.TrueForAll(one => one.HasGood)
             ? $"Add --{Name} {LastGood} to recover the last good snapshots, or --{Name} {Newest} for the suspect ones."
-            : $"Add --{Name} {Newest} to recover the suspect snapshots. To use --{Name} {LastGood}, leave out the items "
+            : $"Add --{Name} {Newest} to recover the suspect snapshots. To use --{Name} {LastGood}, leave out "
+                + "the items "
                 + "that have no good one.";
         return plan with { Blockers = [.. plan.Blockers, .. texts, choice] };
     }

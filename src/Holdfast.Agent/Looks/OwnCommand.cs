@@ -46,8 +46,10 @@ internal static class OwnCommand
         var hasBegun = false;
         var result = await ExecuteAsync(arguments, logins, cache, new() { ReadOutput = CopyAsync }, cancellationToken);
         // A download cannot both arrive and fail, and what a repair has left may be the only copy.
-        if (result.ExitCode != 0 && ProblemOf(result.Errors, result.ExitCode) is { Code: not "restore.snapshot-repaired" } problem)
-            throw hasBegun ? new IOException($"The command exited with code {result.ExitCode}: {result.Errors}") : problem;
+        if (result.ExitCode != 0
+            && ProblemOf(result.Errors, result.ExitCode) is { Code: not "restore.snapshot-repaired" } problem)
+            throw hasBegun ? new IOException($"The command exited with code {result.ExitCode}: {result.Errors}")
+                : problem;
         if (!hasBegun) await begin().WriteAsync(ReadOnlyMemory<byte>.Empty, cancellationToken);
 
         async Task CopyAsync(Stream from, CancellationToken token)

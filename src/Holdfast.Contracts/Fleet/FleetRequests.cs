@@ -85,7 +85,9 @@ public sealed record FleetFile(string Name, string Path, string Type, long? Size
 /// <param name="OwnershipByName">
 /// True finds owners by name, and false keeps their numbers. By default, a number of another account stops the restore.
 /// </param>
-/// <param name="ReplaceSource">Whether a PostgreSQL among the files keeps its links and settings at another path.</param>
+/// <param name="ReplaceSource">
+/// Whether a PostgreSQL among the files keeps its links and settings at another path.
+/// </param>
 public sealed record FleetRestoreRequest(
     string Snapshot,
     string Target,

@@ -37,7 +37,8 @@ public enum VaultWorkKind
 /// <param name="Packs">Of <see cref="VaultWorkKind.RepairPacks"/>: their ids.</param>
 /// <param name="Nodes">Of <see cref="VaultWorkKind.Seed"/>: the nodes that must have a complete backup; empty for all that made one.</param>
 /// <param name="SharedVolumes">Of <see cref="VaultWorkKind.Seed"/>: the shared volumes that must have one; empty for all that were present at any backup.</param>
-/// <param name="All">Of <see cref="VaultWorkKind.RepairIndex"/>: reads the headers of all packs; of <see cref="VaultWorkKind.RepairSnapshots"/>: removes those of which a repaired form was written.
+/// <param name="All">Of <see cref="VaultWorkKind.RepairIndex"/>: reads the headers of all packs; of
+/// <see cref="VaultWorkKind.RepairSnapshots"/>: removes those of which a repaired form was written.
 /// A forget then ignores policies, and a prune empties the trash.</param>
 public sealed record VaultWork(
     VaultWorkKind Kind, IReadOnlyDictionary<string, string>? Keep = null, string? GroupBy = null, string? Host = null, string? MaxUnused = null, string? From = null, string? FromPasswordFile = null,

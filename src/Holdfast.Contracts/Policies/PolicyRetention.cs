@@ -12,6 +12,8 @@ public sealed record PolicyRetention
     /// <summary>Gets when what the rules let go is removed; null for once a week, in the night to Sunday, each job at another minute.</summary>
     public string? When { get; init => field = StoredSpelling.Schedule(value); }
 
-    /// <summary>Gets how long an expired snapshot can be recovered; null for 7d, and <c>0s</c> for not at all.</summary>
+    /// <summary>
+    /// Gets how long an expired snapshot can be recovered; null for 7d, and <c>0s</c> for not at all.
+    /// </summary>
     public string? Delay { get; init => field = StoredSpelling.Duration(value); }
 }

@@ -12,7 +12,9 @@ namespace Holdfast.Contracts.Recoveries;
 /// <param name="StateDirectory">Where overlays are stored on the node. An instant restore uses its target.</param>
 /// <param name="Inside">Whether a mount shows the file systems in an image.</param>
 /// <param name="ImageFormat">raw, qcow2, vmdk, vhdx or vhd, if the backup of an image recorded no format.</param>
-/// <param name="OwnershipByName">For an instant restore of files: whether owners go by name, or keep their numbers.</param>
+/// <param name="OwnershipByName">
+/// For an instant restore of files: whether owners go by name, or keep their numbers.
+/// </param>
 /// <param name="ReplaceSource">Whether a PostgreSQL among those files keeps its links and settings.</param>
 public sealed record StartRecoveryRequest(
     RecoveryKind Kind,

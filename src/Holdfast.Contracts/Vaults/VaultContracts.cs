@@ -77,7 +77,9 @@ public sealed record VaultFigures(long Snapshots, long RestoreBytes, long Restor
 /// <param name="OwnershipByName">
 /// True finds owners by name, and false keeps their numbers. By default, a number of another account stops the restore.
 /// </param>
-/// <param name="ReplaceSource">Whether a PostgreSQL among the files keeps its links and settings at another path.</param>
+/// <param name="ReplaceSource">
+/// Whether a PostgreSQL among the files keeps its links and settings at another path.
+/// </param>
 public sealed record RestoreAsked(string Vault, string? Snapshot, IReadOnlyList<string>? Paths, string Target, string Node, bool DryRun = false, DatabaseWanted? Database = null, bool? Overwrite = null, bool Inside = false,
     InsideOptions? InsideOptions = null, bool? OwnershipByName = null, bool ReplaceSource = false);
 

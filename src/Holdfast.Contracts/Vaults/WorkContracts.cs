@@ -44,7 +44,8 @@ public sealed record PruneAsked(string? MaxUnused = null, string? Node = null, b
 /// <param name="Delay">How long they can be brought back, such as 30d; 0s for not at all, 7d by default.</param>
 /// <param name="Node">Where; null for the vault's own, or any that is up.</param>
 /// <param name="DryRun">Only says what would be done.</param>
-public sealed record ForgetAsked(IReadOnlyDictionary<string, string> Keep, string? GroupBy = null, string? Host = null, string? Delay = null, string? Node = null, bool DryRun = false)
+public sealed record ForgetAsked(IReadOnlyDictionary<string, string> Keep, string? GroupBy = null,
+    string? Host = null, string? Delay = null, string? Node = null, bool DryRun = false)
 {
     /// <summary>Gets whether the rules also remove snapshots that a policy keeps.</summary>
     public bool IgnorePolicies { get; init; }

@@ -138,7 +138,8 @@ internal sealed class FailbackScenario : IDisasterScenario
             "",
             "1. Boot the repaired machine from the recovery media, and give it a temporary ADDRESS.",
             "2. Write the same new secret of 12 to 16 characters to `/run/secret` there and on the appliance.",
-            $"3. Serve its disk: `holdfast iscsi serve --image DISK --state /run/iscsi --listen ADDRESS --iqn {RunbookIqn} {RunbookLogin}`",
+            $"3. Serve its disk: `holdfast iscsi serve --image DISK --state /run/iscsi --listen ADDRESS --iqn "
+                + $"{RunbookIqn} {RunbookLogin}`",
             $"4. On the appliance: `holdfast recover failback {vault.OnAppliance} --node NODE --to iscsi://ADDRESS/{RunbookIqn}/0 {RunbookLogin}`",
             "5. Stop the target, and boot the machine from its disk.",
         ];

@@ -55,7 +55,9 @@ internal sealed record MachineClaims(
     bool CanExcludeCloudFiles = false
 )
 {
-    /// <summary>Gets whether its restores check owners and isolate a PostgreSQL, as Holdfast's client does from 0.3.</summary>
+    /// <summary>
+    /// Gets whether its restores check owners and isolate a PostgreSQL, as Holdfast's client does from 0.3.
+    /// </summary>
     [JsonIgnore]
     public bool ChecksRestores =>
         Client == "holdfast" && System.Version.TryParse(Version, out var version) && version >= new Version(0, 3);

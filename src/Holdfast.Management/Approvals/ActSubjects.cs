@@ -65,7 +65,8 @@ internal sealed class ActSubjects(
             return Of(JsonSerializer.Serialize(policies.Require(request.Name("name")), PolicyJson.Default.Policy));
         if (request.Is(PolicyApi.Put))
             return Of(policies.All.FirstOrDefault(policy => policy.Name == request.Name("name")) is { } policy ? JsonSerializer.Serialize(policy, PolicyJson.Default.Policy) : "");
-        if (request.Is(VaultApi.Delete, VaultApi.RemoveKey, VaultApi.Forget, VaultApi.Prune, VaultApi.Repair, VaultApi.Unlock)
+        if (request.Is(VaultApi.Delete, VaultApi.RemoveKey, VaultApi.Forget, VaultApi.Prune, VaultApi.Repair,
+            VaultApi.Unlock)
             || request.Is(VaultApi.EmptyTrash))
             return Of(Vault(request.Name("name")));
         if (request.BodyFor(SnapshotApi.Restore) is { } restore)

@@ -119,7 +119,8 @@ internal sealed class RestoreDesk(AgentLink agent, VaultDesk vaults, JobDesk job
             if (database.WhyNot() is { } reason) throw Invalid($"database.{reason.Field}: {reason.Reason}", "Nothing was changed.");
             if (asked.Snapshot is not null || asked.Paths is { Count: > 0 }) throw Invalid("database: cannot be combined with snapshot or paths.", "To select a base backup, use database.base.");
             if (asked.OwnershipByName is not null || asked.ReplaceSource)
-                throw Invalid("database: cannot be combined with ownershipByName or replaceSource.", "Use database.replaceSource.");
+                throw Invalid("database: cannot be combined with ownershipByName or replaceSource.",
+                    "Use database.replaceSource.");
             if (target == "/") throw Invalid("target: cannot be / for a database.", "Use a new or empty directory, or a new file for a dump.");
             return;
         }
@@ -220,7 +221,8 @@ internal sealed class RestoreDesk(AgentLink agent, VaultDesk vaults, JobDesk job
     }
 
     private static RestoreJob JobOf(VaultRecord vault, RestoreAsked asked) =>
-        new(vault.ToJobVault(), asked.Target, asked.Snapshot, [.. (asked.Paths ?? []).Select(PatternOf)], asked.Overwrite ?? IsRoot(asked.Target), asked.Database)
+        new(vault.ToJobVault(), asked.Target, asked.Snapshot, [.. (asked.Paths ?? []).Select(PatternOf)],
+            asked.Overwrite ?? IsRoot(asked.Target), asked.Database)
         {
             Inside = asked.Inside,
             InsideOptions = asked.InsideOptions?.OrNull(),

@@ -14,7 +14,9 @@ public sealed record SnapshotRecorder
     /// <summary>Gets tags to add.</summary>
     public IReadOnlyList<string> Tags { get; init; } = [];
 
-    /// <summary>Gets the zone whose offset the time is written with. Retention counts days and months by that.</summary>
+    /// <summary>
+    /// Gets the zone whose offset the time is written with. Retention counts days and months by that.
+    /// </summary>
     public TimeZoneInfo? Zone { get; init; }
 
     /// <summary>Gets what adds to the snapshot's facts what only its job knows: the node, the shared volumes. By default they stay as they are.</summary>

@@ -61,7 +61,9 @@ public sealed class AccountMap(SnapshotFacts facts, Func<RecordedAccount, uint?>
         return names.Any() ? List(names) : null;
     }
 
-    /// <summary>Lists the accounts that were asked for and whose numbers are other accounts here; null without any.</summary>
+    /// <summary>
+    /// Lists the accounts that were asked for and whose numbers are other accounts here; null without any.
+    /// </summary>
     /// <param name="isSameMachine">Whether a number without a name means here what it meant in the backup.</param>
     public string? DescribeConflicts(bool isSameMachine)
     {
@@ -72,7 +74,8 @@ public sealed class AccountMap(SnapshotFacts facts, Func<RecordedAccount, uint?>
             where found.Value != account.Id && account.Id != Nobody && !(isSameMachine && account.Name == "")
             let here = account.IsGroup ? Account.NameOfGroup(account.Id) : Account.NameOfUser(account.Id)
             where here is not null
-            select $"{account.Kind} {account.Id} was {(account.Name == "" ? "unnamed" : account.Name)} and is {here} here";
+            select $"{account.Kind} {account.Id} was {(account.Name == "" ? "unnamed" : account.Name)} and is "
+                + $"{here} here";
         return conflicts.Any() ? List(conflicts) : null;
     }
 

@@ -59,8 +59,10 @@ internal sealed class PostgresCopies(RestorePreflight restore, RestoreRequest re
             if (_edits.Count > edited)
                 warn(
                     NameText.ForPeople(
-                        $"The PostgreSQL in {TargetOf(data)} is an isolated copy: it does not archive or replicate, and "
-                            + "its links lead to the restored directories. If it replaces the original, add --replace-source."
+                        $"The PostgreSQL in {TargetOf(data)} is an isolated copy: it does not archive or "
+                            + "replicate, and "
+                            + "its links lead to the restored directories. If it replaces the original, add "
+                            + "--replace-source."
                     )
                 );
         }
@@ -75,7 +77,9 @@ internal sealed class PostgresCopies(RestorePreflight restore, RestoreRequest re
         };
     }
 
-    /// <summary>Whether the server writes through a link. Links to configuration files and keys stay as they are.</summary>
+    /// <summary>
+    /// Whether the server writes through a link. Links to configuration files and keys stay as they are.
+    /// </summary>
     private static bool IsWritten(string data, string link) =>
         PathParts.IsIn(link, data)
         && link[data.TrimEnd('/').Length..] is var inner

@@ -13,7 +13,9 @@ internal sealed class PreparedSource(IRestoreSource source) : IRestoreSource, IB
 
     public bool IsNear => source.IsNear;
 
-    /// <summary>Loads a tree, and keeps the first ones. The restore's first batch holds as many in memory anyway.</summary>
+    /// <summary>
+    /// Loads a tree, and keeps the first ones. The restore's first batch holds as many in memory anyway.
+    /// </summary>
     public async Task<Tree> LoadTreeAsync(BlobId id, CancellationToken cancellationToken)
     {
         await StackRoom.EnsureAsync();

@@ -6,7 +6,9 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Holdfast.Protection.Restores;
 
-/// <summary>The new content of an existing file. It is written beside that file, and takes its name once whole.</summary>
+/// <summary>
+/// The new content of an existing file. It is written beside that file, and takes its name once whole.
+/// </summary>
 /// <param name="places">What comes from the vault, in the order of the offsets. The present file has the rest.</param>
 /// <param name="compared">The present file when it was compared; null if nothing is taken from it.</param>
 internal sealed class Replacement(RestoredFile file, List<Place> places, FileStat? compared)

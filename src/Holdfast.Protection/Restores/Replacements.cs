@@ -7,7 +7,9 @@ using Holdfast.Vault.Trees;
 
 namespace Holdfast.Protection.Restores;
 
-/// <summary>Creates the <see cref="Replacement"/> files of a batch, and renames them once they are on the disk.</summary>
+/// <summary>
+/// Creates the <see cref="Replacement"/> files of a batch, and renames them once they are on the disk.
+/// </summary>
 /// <remarks>One sync serves many files. Thread safe.</remarks>
 /// <param name="onError">Is told of a file that could not be renamed.</param>
 internal sealed class Replacements(

@@ -45,7 +45,8 @@ internal sealed class RestoreBatch(IRestoreSource vault, TargetRoot target, Rest
         var parallel = new ParallelOptions { MaxDegreeOfParallelism = workers, CancellationToken = cancellationToken };
         try
         {
-            // What is there already is read and compared, which is work for all processors; for new files there is nothing to read.
+            // What is there already is read and compared, which is work for all processors; for new files there is
+            // nothing to read.
             await Parallel.ForAsync(0, _files.Count, parallel, (at, token) =>
             {
                 if (Plan(_files[at], token) is { } places && _files[at].Replacement?.IsImpossible != true)
@@ -66,7 +67,8 @@ internal sealed class RestoreBatch(IRestoreSource vault, TargetRoot target, Rest
             foreach (var file in _files.Where(file => file is { IsStarted: true, Remaining: > 0 }))
             {
                 if (file.Replacement is not null) Replacements.Discard(file);
-                else Fail(file, "This file is incomplete, because the restore stopped while writing it. Restore it again, and overwrite it.");
+                else Fail(file, "This file is incomplete, because the restore stopped while writing it. Restore "
+                    + "it again, and overwrite it.");
             }
         }
 
@@ -78,7 +80,8 @@ internal sealed class RestoreBatch(IRestoreSource vault, TargetRoot target, Rest
 
     private async Task ReadPacksAsync(Receiver receive, ParallelOptions parallel)
     {
-        await Parallel.ForEachAsync(_packs, parallel, (pack, token) => ReadAsync(pack.Key, new(pack.Value), receive, token));
+        await Parallel.ForEachAsync(_packs, parallel, (pack, token) =>
+            ReadAsync(pack.Key, new(pack.Value), receive, token));
         _packs.Clear();
     }
 
@@ -107,7 +110,8 @@ internal sealed class RestoreBatch(IRestoreSource vault, TargetRoot target, Rest
             if (places is null) return null;
             var kind = !file.Existed ? RestoreActionKind.Create : places.Count == 0 && !WasLonger(file) ? RestoreActionKind.Keep : RestoreActionKind.Update;
             if (file.Found == FoundFile.Shared && (kind == RestoreActionKind.Update || !HasMetadata(file)))
-                (file.Found, places) = (FoundFile.Replaced, All(file, cancellationToken)!); // They were found a moment ago.
+                // They were found a moment ago.
+                (file.Found, places) = (FoundFile.Replaced, All(file, cancellationToken)!);
             if (file.Found == FoundFile.Replaced)
                 (kind, file.Replacement) = (RestoreActionKind.Update, new(file, places, compared: null));
 
@@ -253,14 +257,17 @@ internal sealed class RestoreBatch(IRestoreSource vault, TargetRoot target, Rest
         try
         {
             var isFirst = file.Found == FoundFile.None && file.Node.Content!.Count == 1;
-            using var open = isFirst ? target.Open(file.Path, LibC.WriteOnly | LibC.Create | LibC.Exclusive, 0x180) : OpenToWrite(file, cancellationToken);
+            using var open = isFirst ? target.Open(file.Path, LibC.WriteOnly | LibC.Create | LibC.Exclusive, 0x180)
+                : OpenToWrite(file, cancellationToken);
             var written = 0L;
-            var isHole = request.Sparse && Images.ZeroBlobs.IsZero(content) && (!file.HasOldContent || TryPunch(open, place));
+            var isHole = request.Sparse && Images.ZeroBlobs.IsZero(content)
+                && (!file.HasOldContent || TryPunch(open, place));
             if (isHole) log.AddProgress(place.Length);
             for (var at = place.Offset; !isHole && at < place.Offset + place.Length; at += content.Length)
             {
                 if (at > place.Offset) cancellationToken.ThrowIfCancellationRequested();
-                written += request.Sparse && !file.HasOldContent ? WriteData(open, content, at) : WriteAll(open, content, at);
+                written += request.Sparse && !file.HasOldContent ? WriteData(open, content, at)
+                    : WriteAll(open, content, at);
                 log.AddProgress(content.Length);
             }
 
@@ -286,7 +293,8 @@ internal sealed class RestoreBatch(IRestoreSource vault, TargetRoot target, Rest
             if (file.Replacement is not null) file.IsStarted = true; // From here on, there may be a file to discard.
             else if (file.Existed) file.Granted |= target.GrantOwner(path, UnixFileMode.UserWrite);
             var open = file.Replacement is not null ? Replacements.Create(file, cancellationToken)
-                : target.Open(path, LibC.ReadWrite | (file.Existed ? 0 : LibC.Create | LibC.Exclusive), file.Existed ? 0 : 0x180u);
+                : target.Open(path, LibC.ReadWrite | (file.Existed ? 0 : LibC.Create | LibC.Exclusive),
+                    file.Existed ? 0 : 0x180u);
             try
             {
                 if (file.Replacement is null) file.BeforeWrite?.Invoke();
@@ -340,20 +348,24 @@ internal sealed class RestoreBatch(IRestoreSource vault, TargetRoot target, Rest
         var node = file.Replacement?.Label is { } label
             ? file.Node with { ExtendedAttributes = [.. file.Node.ExtendedAttributes, label] }
             : file.Node;
-        if (MetadataWriter.Apply(open, isPathOnly: false, node, isInPlace, file.GetsAccessList && !isInPlace) is { } wrong)
+        if (MetadataWriter.Apply(open, isPathOnly: false, node, isInPlace, file.GetsAccessList && !isInPlace)
+            is { } wrong)
             log.Report(file.SnapshotPath, FileIssueKind.Metadata, wrong);
         if (request.Sync && target.HasFuse) open.Sync();
         if (file.Replacement is not null) Replacements.Complete(file);
     }
 
-    /// <summary>A file without room or permission for its replacement, or that is a mount point, is written in place.</summary>
+    /// <summary>
+    /// A file without room or permission for its replacement, or that is a mount point, is written in place.
+    /// </summary>
     private void FailOrPostpone(RestoredFile file, LinuxError error)
     {
         lock (file)
         {
             var isRefused = error.Number is Errno.NoSpace or Errno.QuotaExceeded or Errno.AccessDenied
                 or Errno.NotPermitted or Errno.ReadOnlyFileSystem or Errno.Busy or Errno.CrossDevice;
-            if (file is { Found: FoundFile.Own, Replacement: { } replacement } && (isRefused || replacement.IsImpossible))
+            if (file is { Found: FoundFile.Own, Replacement: { } replacement }
+                && (isRefused || replacement.IsImpossible))
             {
                 replacement.IsImpossible = true;
                 Replacements.Discard(file);

@@ -5,7 +5,9 @@ using Holdfast.Vault.Trees;
 
 namespace Holdfast.Protection.Restores;
 
-/// <summary>Refuses a restore that would do harm, before it writes anything. Recoveries make their own checks.</summary>
+/// <summary>
+/// Refuses a restore that would do harm, before it writes anything. Recoveries make their own checks.
+/// </summary>
 /// <param name="Directory">The directory of the snapshot that is restored; empty for all of it.</param>
 /// <param name="Target">Where its files will be used.</param>
 public sealed record RestorePreflight(Snapshot Snapshot, string Directory, string Target)
@@ -55,7 +57,9 @@ public sealed record RestorePreflight(Snapshot Snapshot, string Directory, strin
             : await new PostgresCopies(this, request, await roots.ListAsync(token)).IsolateAsync(survey, warn, token);
     }
 
-    /// <summary>Checks a request, and returns the one to run. The files inside an image have no names of owners.</summary>
+    /// <summary>
+    /// Checks a request, and returns the one to run. The files inside an image have no names of owners.
+    /// </summary>
     /// <exception cref="HoldfastException">
     /// Codes <c>restore.database-running</c>, <c>restore.owner-conflict</c> and <c>restore.database-link</c>.
     /// </exception>

@@ -164,7 +164,9 @@ internal sealed class RestoreWalk(IRestoreSource vault, TargetRoot? target, Rest
         return (node.DeviceId, node.Inode, content.ToHashCode());
     }
 
-    /// <summary>What is there. Only a directory is removed now: anything else stays until its replacement is whole.</summary>
+    /// <summary>
+    /// What is there. Only a directory is removed now: anything else stays until its replacement is whole.
+    /// </summary>
     private FoundFile MakeRoomForFile(LinuxPath directory, Node node)
     {
         if (target?.TryStat(directory.Child(node.Name)) is not { } stat) return FoundFile.None;
@@ -297,7 +299,8 @@ internal sealed class RestoreWalk(IRestoreSource vault, TargetRoot? target, Rest
         Try(directory.SnapshotPath, () =>
         {
             using var open = target!.Open(directory.Path, LibC.ReadOnly | LibC.Directory);
-            if (MetadataWriter.Apply(open, isPathOnly: false, directory.Node!, existed: true, getsAccessList: directory.IsNew && GivesAccessList(directory.Parent!)) is not { } wrong) return;
+            if (MetadataWriter.Apply(open, isPathOnly: false, directory.Node!, existed: true,
+                getsAccessList: directory.IsNew && GivesAccessList(directory.Parent!)) is not { } wrong) return;
 
             // Nothing can change a locked mount point, and its mount brings its own owner and mode.
             if (!MountPointDirectory.IsLockedAndEmpty(open.Number))

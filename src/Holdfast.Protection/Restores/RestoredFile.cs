@@ -34,7 +34,9 @@ internal sealed class RestoredFile(LinuxPath directory, string snapshotDirectory
 
     public Node Node => node;
 
-    /// <summary>Gets or sets what takes the place of the present entry; null if the file's own name is written to.</summary>
+    /// <summary>
+    /// Gets or sets what takes the place of the present entry; null if the file's own name is written to.
+    /// </summary>
     public Replacement? Replacement { get; set; }
 
     /// <summary>Gets whether what is written to has the content of the present file, and is not all holes.</summary>

@@ -19,9 +19,12 @@ internal sealed unsafe class TargetRoot : IDisposable
     private readonly List<LinuxPath> _fuseDirectories = [];
 
     private TargetRoot(Descriptor root) =>
-        (_root, _fileSystems, HasFuse) = (root, new() { [FileStat.Of(root).Device] = root }, VolumeStat.Of(root).IsFuse);
+        (_root, _fileSystems, HasFuse) =
+            (root, new() { [FileStat.Of(root).Device] = root }, VolumeStat.Of(root).IsFuse);
 
-    /// <summary>Gets whether it includes a FUSE file system, where each file and directory needs its own sync.</summary>
+    /// <summary>
+    /// Gets whether it includes a FUSE file system, where each file and directory needs its own sync.
+    /// </summary>
     public bool HasFuse { get; private set; }
 
     /// <summary>Opens it. Its own path may lead through symbolic links: the person who asks chose it.</summary>

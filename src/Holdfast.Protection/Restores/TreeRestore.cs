@@ -6,7 +6,9 @@ using Holdfast.Vault.Trees;
 
 namespace Holdfast.Protection.Restores;
 
-/// <summary>Writes what a snapshot holds into a directory. What is there already is compared and only differences are fetched.</summary>
+/// <summary>
+/// Writes what a snapshot holds into a directory. What is there already is compared and only differences are fetched.
+/// </summary>
 /// <remarks>No file's content is in memory whole, and no more than a batch of the plan. An error of one file is reported and the restore goes on.</remarks>
 /// <param name="vault">Where trees and content are read.</param>
 /// <param name="time">The clock of the progress.</param>
@@ -36,7 +38,8 @@ public sealed class TreeRestore(IRestoreSource vault, TimeProvider time)
         if (!request.DryRun) request.TargetAccess?.ApplyTo(target!);
         var source = request.Prepared ?? vault;
         await new RestoreWalk(source, target, request, log, Meter).RunAsync(cancellationToken);
-        if (request.Verify && !request.DryRun) await new RestoreVerify(source, target!, request, log).RunAsync(cancellationToken);
+        if (request.Verify && !request.DryRun)
+            await new RestoreVerify(source, target!, request, log).RunAsync(cancellationToken);
         return log.Result;
     }
 

@@ -55,7 +55,9 @@ public static class SuspectSnapshots
         snapshot.Facts.Suspicion is { } change
         && change.IsOpen(HistoryOf(snapshot, all.OfHost(snapshot.Hostname)).Max(one => one.Facts.AcceptedChange));
 
-    /// <summary>Returns the snapshots of the same history that precede the change that a snapshot is marked with.</summary>
+    /// <summary>
+    /// Returns the snapshots of the same history that precede the change that a snapshot is marked with.
+    /// </summary>
     public static IEnumerable<Snapshot> Before(Snapshot suspect, IReadOnlyList<Snapshot> all) =>
         HistoryOf(suspect, all.OfHost(suspect.Hostname)).Where(one => one.Time <= suspect.Facts.Suspicion?.Since);
 

@@ -3,7 +3,9 @@ using Holdfast.Model.Points;
 namespace Holdfast.Vault.Snapshots;
 
 /// <summary>Sets up the <see cref="SnapshotSelector"/> for <c>latest</c>. Pure.</summary>
-/// <remarks>Unlike a recovery, it takes an incomplete snapshot, and one of any cluster. It parses few snapshots.</remarks>
+/// <remarks>
+/// Unlike a recovery, it takes an incomplete snapshot, and one of any cluster. It parses few snapshots.
+/// </remarks>
 /// <param name="all">The vault's snapshots.</param>
 /// <param name="directory">The part of a snapshot that is wanted; empty for all of it.</param>
 public sealed class LatestSnapshot(IReadOnlyList<Snapshot> all, SnapshotFilter filter, string directory = "")

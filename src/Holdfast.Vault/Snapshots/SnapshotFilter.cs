@@ -24,7 +24,9 @@ public sealed record SnapshotFilter
     /// <summary>Gets whether forgotten snapshots whose time has not come are chosen too. The default is no.</summary>
     public bool Trash { get; init; }
 
-    /// <summary>Gets the present time. What a wrong clock dated later is the latest only if there is no other.</summary>
+    /// <summary>
+    /// Gets the present time. What a wrong clock dated later is the latest only if there is no other.
+    /// </summary>
     public DateTimeOffset Now { get; init; } = DateTimeOffset.MaxValue;
 
     /// <summary>Gets this machine's cluster, which knows of recoveries that no snapshot repeats yet.</summary>

@@ -13,7 +13,9 @@ public sealed record SnapshotSelector(DateTimeOffset Now) : Eligibility(Now)
     /// <summary>Gets the keys of the only VM that is wanted from a snapshot, and of its volumes.</summary>
     public IReadOnlyList<string>? VmKeys { get; init; }
 
-    /// <summary>Gets the objections that skip no snapshot. By default, the caller decides about a suspect one.</summary>
+    /// <summary>
+    /// Gets the objections that skip no snapshot. By default, the caller decides about a suspect one.
+    /// </summary>
     public Objection Tolerated { get; init; } = Objection.Suspect;
 
     /// <summary>Gets the objections that are tolerated if no snapshot is eligible otherwise.</summary>

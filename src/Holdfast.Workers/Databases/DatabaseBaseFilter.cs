@@ -39,7 +39,9 @@ internal static class DatabaseBaseFilter
             );
     }
 
-    /// <summary>A binary log has no timelines, so its latest state is the abandoned one until the next base backup.</summary>
+    /// <summary>
+    /// A binary log has no timelines, so its latest state is the abandoned one until the next base backup.
+    /// </summary>
     /// <exception cref="HoldfastException">Code <c>restore.latest-abandoned</c>.</exception>
     public static void RequireCurrent(IReadOnlyList<DatabaseSnapshot> chain, LocalCluster? cluster)
     {

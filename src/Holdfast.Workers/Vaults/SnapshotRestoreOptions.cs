@@ -20,7 +20,9 @@ internal sealed record SnapshotRestoreOptions
     public bool NoSparse { get; init; }
     public OverwriteMode Overwrite { get; init; }
 
-    /// <summary>Gets whether owners go by name or by number. Null keeps numbers that are no other account here.</summary>
+    /// <summary>
+    /// Gets whether owners go by name or by number. Null keeps numbers that are no other account here.
+    /// </summary>
     public bool? OwnershipByName { get; init; }
 
     /// <inheritdoc cref="RestorePreflight.ReplacesSource"/>

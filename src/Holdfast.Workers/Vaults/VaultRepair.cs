@@ -59,7 +59,8 @@ internal sealed class VaultRepair(
             apply && plan.LostBlobs > 0
                 ? Failure(
                     DataLost,
-                    $"Data was lost: {Phrases.Count(plan.LostBlobs, "indexed blob is", "indexed blobs are")} in no pack.",
+                    $"Data was lost: {Phrases.Count(plan.LostBlobs, "indexed blob is", "indexed blobs are")} "
+                        + "in no pack.",
                     "Repair the snapshots next, which names the affected files."
                 )
                 : null;

@@ -25,7 +25,8 @@ internal static class DatabaseProveCommand
                 var wanted = point.Target(run);
                 await using var vault = await access.OpenAsync(run, cancellationToken);
                 var repository = await vault.LockedAsync(cancellationToken);
-                var (chain, unreadable) = await point.ChainAsync(run, repository, run.Get(name), cancellationToken, isTest: true);
+                var (chain, unreadable) =
+                    await point.ChainAsync(run, repository, run.Get(name), cancellationToken, isTest: true);
                 var proof = await new DatabaseRehearsal(engine.Of(run, chain[0].Facts), repository, run.Surroundings.Time).ProveAsync(chain, wanted, point.Base(run), run.Get(scratch), cancellationToken);
                 if (wanted is RecoveryTarget.End) proof = proof.WithUnreadable(unreadable);
 

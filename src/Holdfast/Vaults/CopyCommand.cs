@@ -20,7 +20,8 @@ internal static class CopyCommand
                 await using var reading = await ReadLock.TakeAsync(source.Repository, run.Report.Warn, run.Surroundings.Time, cancellationToken);
                 await using var target = await LockedVault.OpenDestinationAsync(run, access, cancellationToken);
                 var (all, incomplete) = await SnapshotCopy.ListAsync(source.Repository, run.Report.Warn, cancellationToken);
-                await CopyAsync(run, source, target, await choice.ChooseAsync(run, all, run.Get(names), cancellationToken), cancellationToken);
+                await CopyAsync(run, source, target,
+                    await choice.ChooseAsync(run, all, run.Get(names), cancellationToken), cancellationToken);
                 if (incomplete is not null && run.Get(names).Length == 0) throw incomplete;
             });
     }

@@ -38,7 +38,8 @@ internal static class DumpCommand
                 var choice = SnapshotChoice.Parse(run.Get(name));
                 var use = insideImage is null ? new SnapshotUse(choice.Path) { Entry = run.Get(file) } : new();
                 var which = await filter.ReadAsync(run, [run.Get(name)], cancellationToken);
-                var snapshot = await SnapshotFinder.FindAsync(vault, choice, which, use, run.Report.Warn, cancellationToken);
+                var snapshot =
+                    await SnapshotFinder.FindAsync(vault, choice, which, use, run.Report.Warn, cancellationToken);
                 var wanted = $"{choice.Path}/{run.Get(file)}";
                 await using var image = insideImage is null ? null : await insideImage.OpenAsync(vault, snapshot, [InsideImage.Rooted(wanted)], run.Report.Warn, run.Surroundings.Time, cancellationToken);
                 wanted = image is null ? wanted : await image.ResolveAsync(wanted, explainsLinks: true, cancellationToken);
@@ -80,12 +81,15 @@ internal static class DumpCommand
                 }
 
                 if (leftOut.Count > 0) throw new HoldfastException(ErrorKind.Conflict, "restore.incomplete", $"The archive is incomplete. {leftOut.First()}", "Its other files are intact.");
-                if (SnapshotDefects.RepairFailure(snapshot, run.Get(target) ?? "standard output") is { } failure) throw failure;
+                if (SnapshotDefects.RepairFailure(snapshot, run.Get(target) ?? "standard output") is { } failure)
+                    throw failure;
 
                 async Task<bool> WriteAsync(Stream to)
                 {
-                    if (node is { Type: NodeType.File }) await TreeDump.WriteFileAsync(source, node, to, cancellationToken);
-                    else if (run.Get(archive) != "zip") await TreeDump.WriteTarAsync(source, node?.Subtree ?? root, to, cancellationToken);
+                    if (node is { Type: NodeType.File })
+                        await TreeDump.WriteFileAsync(source, node, to, cancellationToken);
+                    else if (run.Get(archive) != "zip")
+                        await TreeDump.WriteTarAsync(source, node?.Subtree ?? root, to, cancellationToken);
                     else return await ZipExport.WriteAsync(source, node?.Subtree ?? root, to, cancellationToken);
                     return true;
                 }

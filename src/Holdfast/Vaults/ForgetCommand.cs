@@ -41,7 +41,9 @@ internal static class ForgetCommand
                     await using var held = run.Get(dryRun) ? null
                         : await VaultLock.ExcludeBrieflyAsync(vault.Repository, time, cancellationToken);
                     var readable = await LockedVault.SnapshotsAsync(run, vault.Repository, cancellationToken);
-                    await UndoAsync(run, vault, await choice.ChooseAsync(run, readable, chosen, cancellationToken, trash: true), run.Get(dryRun), cancellationToken);
+                    await UndoAsync(run, vault,
+                        await choice.ChooseAsync(run, readable, chosen, cancellationToken, trash: true),
+                        run.Get(dryRun), cancellationToken);
                     return;
                 }
 

@@ -26,7 +26,8 @@ internal static class LsCommand
                 var browser = new SnapshotBrowser(
                     await opened.ReadableAsync(cancellationToken), run.Report.Warn, run.Surroundings.Time);
                 var which = await filter.ReadAsync(run, [run.Get(name)], cancellationToken);
-                var nodes = browser.ListAsync(SnapshotChoice.Parse(run.Get(name)), which, run.Get(directory), run.Get(recursive), image, cancellationToken);
+                var nodes = browser.ListAsync(SnapshotChoice.Parse(run.Get(name)), which, run.Get(directory),
+                    run.Get(recursive), image, cancellationToken);
                 var isIncomplete = false;
                 await foreach (var found in nodes)
                 {

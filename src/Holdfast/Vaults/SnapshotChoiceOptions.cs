@@ -39,7 +39,8 @@ internal sealed class SnapshotChoiceOptions
     /// <summary>What was asked for, with what this node's cluster knows of <c>latest</c>.</summary>
     public Task<SnapshotFilter> ReadAsync(
         Invocation run, IEnumerable<string> names, CancellationToken cancellationToken, bool trash = false) =>
-        WithClusterAsync(run, Read(run, trash), names.Any(name => SnapshotChoice.Parse(name).IsLatest), cancellationToken);
+        WithClusterAsync(run, Read(run, trash), names.Any(name => SnapshotChoice.Parse(name).IsLatest),
+            cancellationToken);
 
     public static Task<SnapshotFilter> WithClusterAsync(
         Invocation run, SnapshotFilter filter, bool isNeeded, CancellationToken cancellationToken) =>
@@ -54,6 +55,7 @@ internal sealed class SnapshotChoiceOptions
 
     /// <summary>The snapshots that are named, or without names those that the options choose.</summary>
     public async Task<IReadOnlyList<Snapshot>> ChooseAsync(
-        Invocation run, IReadOnlyList<Snapshot> all, string[] names, CancellationToken cancellationToken, bool trash = false) =>
+        Invocation run, IReadOnlyList<Snapshot> all, string[] names, CancellationToken cancellationToken,
+        bool trash = false) =>
         SnapshotSelection.Choose(all, names, await ReadAsync(run, names, cancellationToken, trash), run.Report.Warn);
 }

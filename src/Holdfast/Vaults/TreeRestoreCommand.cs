@@ -83,16 +83,20 @@ internal static class TreeRestoreCommand
                 {
                     Target = run.Get(target), Verify = run.Get(verify), NoSparse = run.Get(noSparse), Inside = insideImage,
                     Excludes = run.Get(excludes), ExcludesIgnoringCase = run.Get(excludesIgnoringCase), Includes = run.Get(includes), IncludesIgnoringCase = run.Get(includesIgnoringCase),
-                    ConfirmOverwrite = (_, inPlace, findConflict) => guards.ConfirmOverwriteAsync(run, inPlace, findConflict),
+                    ConfirmOverwrite = (_, inPlace, findConflict) =>
+                        guards.ConfirmOverwriteAsync(run, inPlace, findConflict),
                     ConfirmDelete = run.Get(delete) ? found => guards.ConfirmDelete(run, found, run.Get(dryRun)) : null,
                     Overwrite = OverwriteOption.Parse(run.Get(guards.Overwrite)), OwnershipByName = byName,
                     ReplacesSource = run.Get(guards.ReplaceSource),
                     DryRun = run.Get(dryRun) ? list : null, OnAction = run.Report.Verbosity > 1 ? list : null,
                 };
                 var time = run.Surroundings.Time;
-                var which = await SnapshotChoiceOptions.WithClusterAsync(run, filter.Read(run), isNeeded: true, cancellationToken);
-                var restore = await SnapshotRestore.FindAsync(vault, choice, which, options, display, time, cancellationToken);
-                run.Report.Detail(run.Report.Name($"Restoring snapshot {restore.Snapshot.ShortId} of {string.Join(' ', restore.Snapshot.Paths)} to {run.Get(target)}."));
+                var which = await SnapshotChoiceOptions.WithClusterAsync(run, filter.Read(run), isNeeded: true,
+                    cancellationToken);
+                var restore =
+                    await SnapshotRestore.FindAsync(vault, choice, which, options, display, time, cancellationToken);
+                run.Report.Detail(run.Report.Name($"Restoring snapshot {restore.Snapshot.ShortId} of "
+                    + $"{string.Join(' ', restore.Snapshot.Paths)} to {run.Get(target)}."));
                 return Conclude(run, await restore.RunAsync(cancellationToken));
             });
     }

@@ -23,7 +23,9 @@ internal sealed class World
     /// <summary>Gets or sets how wrong the clock is during the next night's backups.</summary>
     public TimeSpan ClockError { get; set; }
 
-    /// <summary>Gets or sets until when the node is off. To the product, a clock that is ahead looks the same.</summary>
+    /// <summary>
+    /// Gets or sets until when the node is off. To the product, a clock that is ahead looks the same.
+    /// </summary>
     public DateTimeOffset DownUntil { get; set; }
 
     public bool HasJustReturned => Now < DownUntil.AddDays(1);

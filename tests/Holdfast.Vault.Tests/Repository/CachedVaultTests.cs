@@ -21,7 +21,8 @@ public sealed class CachedVaultTests
         var id = (await TestVault.BackUpAsync(vault, Some.Noon, TestVault.Piece(1))).Id;
         await vault.SaveUnpackedAsync(VaultFileKind.Snapshot, "damaged"u8.ToArray(), default);
 
-        var found = await SnapshotFiles.FindByIdAsync(vault, new(id, ""), (file, _) => Assert.Fail($"{file} was read."), default);
+        var found = await SnapshotFiles.FindByIdAsync(vault, new(id, ""),
+            (file, _) => Assert.Fail($"{file} was read."), default);
         await storage.RemoveAsync(new(VaultFileKind.Snapshot, id), default);
 
         Assert.Equal(id, found.Id);

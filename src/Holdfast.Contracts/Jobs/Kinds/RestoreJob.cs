@@ -83,7 +83,8 @@ public sealed record RestoreJob(
                 Text("until-snapshot", "Ignore the database's backups after this one."),
                 Text(
                     "replace-source",
-                    "The restored server replaces the source and continues its backups: on or off (the default, an isolated copy). "
+                    "The restored server replaces the source and continues its backups: on or off "
+                        + "(the default, an isolated copy). "
                         + "It also applies to a PostgreSQL among restored files."
                 ),
                 Text(FinalPathKey, "With replace-source: the data directory whose place the target will take."),
@@ -106,7 +107,9 @@ public sealed record RestoreJob(
     /// <summary>Gets whether selected files that are not in the snapshot are deleted.</summary>
     public bool Delete { get; init; }
 
-    /// <summary>Gets whether owners go by name or by number. Null keeps numbers that are no other account here.</summary>
+    /// <summary>
+    /// Gets whether owners go by name or by number. Null keeps numbers that are no other account here.
+    /// </summary>
     public bool? OwnershipByName { get; init; }
 
     /// <summary>Gets whether a PostgreSQL among the files keeps its links and settings at another path.</summary>

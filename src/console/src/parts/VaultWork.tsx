@@ -20,7 +20,8 @@ type Work = 'check' | 'prune' | 'forget' | 'empty-trash' | 'copy' | 'repair';
 
 const names: Record<Work, string> = { check: 'Check…', prune: 'Prune…', forget: 'Apply retention…',
   'empty-trash': 'Empty trash…', copy: 'Copy from a vault…', repair: 'Repair…' };
-const dialogs: Record<Work, (props: { vault: string; onClose: () => void }) => ReactNode> = { check: CheckDialog, prune: PruneDialog, forget: ForgetDialog,
+const dialogs: Record<Work, (props: { vault: string; onClose: () => void }) => ReactNode> =
+    { check: CheckDialog, prune: PruneDialog, forget: ForgetDialog,
   'empty-trash': EmptyTrashDialog, copy: CopyDialog, repair: RepairDialog };
 
 /** What keeps a vault in order and takes its time: each is a job of its own, whose run is shown when it began. */

@@ -3,7 +3,9 @@ using Holdfast.Cli.CommandLine;
 
 namespace Holdfast.Cli.Tests.Compatibility.Snapshots;
 
-/// <summary>Commands with their aliases, flags and arguments. The command reference shows all but hidden ones.</summary>
+/// <summary>
+/// Commands with their aliases, flags and arguments. The command reference shows all but hidden ones.
+/// </summary>
 internal static class CommandInterface
 {
     public static IEnumerable<InterfaceEntry> Describe(bool withHidden) =>

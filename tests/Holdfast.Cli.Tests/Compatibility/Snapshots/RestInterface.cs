@@ -3,7 +3,9 @@ using System.Text.Json.Nodes;
 namespace Holdfast.Cli.Tests.Compatibility.Snapshots;
 
 /// <summary>The routes of the OpenAPI document, which another test compares with the service.</summary>
-/// <remarks>No request or response contains a schema's name, so an object is named by its place in the message.</remarks>
+/// <remarks>
+/// No request or response contains a schema's name, so an object is named by its place in the message.
+/// </remarks>
 internal sealed class RestInterface(JsonNode document)
 {
     private const string ErrorResponse = "default";
