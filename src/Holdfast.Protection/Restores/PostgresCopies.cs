@@ -17,7 +17,7 @@ namespace Holdfast.Protection.Restores;
 /// <param name="roots">Where the sources are in the snapshot.</param>
 internal sealed class PostgresCopies(RestorePreflight restore, RestoreRequest request, IReadOnlyList<SourceRoot> roots)
 {
-    private const string Main = "postgresql.conf";
+    public const string Main = "postgresql.conf";
     private const string Auto = "postgresql.auto.conf";
     private const int MostLinks = 40;
 
@@ -55,14 +55,20 @@ internal sealed class PostgresCopies(RestorePreflight restore, RestoreRequest re
             foreach (var (path, link) in survey.PostgresLinks.Where(one => IsWritten(data, one.Path)))
                 await RedirectAsync(data, path, link, token);
             await ConfigureAsync(data, tree, token);
+            foreach (var (directory, files) in survey.PostgresConfigurations.Where(one => IsElsewhere(one.Key)))
+            {
+                var named = (await ReadMainAsync(directory, files, token)).LastOrDefault(IsDataDirectory)?.Value;
+                if (named is not null && PathParts.Clean(named) == OriginalOf(data))
+                    await AppendAsync(directory, files, Main, new() { ["data_directory"] = TargetOf(data) }, token);
+            }
+
             omitted.UnionWith(Omitted.Select(name => SnapshotPaths.Join(data, name)));
             if (_edits.Count > edited)
                 warn(
                     NameText.ForPeople(
                         $"The PostgreSQL in {TargetOf(data)} is an isolated copy: it does not archive or "
-                            + "replicate, and "
-                            + "its links lead to the restored directories. If it replaces the original, add "
-                            + "--replace-source."
+                            + "replicate, and its links lead to the restored directories. If it replaces the "
+                            + "original, add --replace-source."
                     )
                 );
         }
@@ -151,45 +157,50 @@ internal sealed class PostgresCopies(RestorePreflight restore, RestoreRequest re
         if (tree.Find("tablespace_map") is { Size: > 0 } map && IsSelected(data, map.Name))
             throw Refusal(data, $"its {map.Name} names the original's tablespaces");
 
-        var version = tree.Find("PG_VERSION")!;
         if (IsSelected(data, Auto))
         {
-            var digits = string.Concat((await ReadAsync(version)).TakeWhile(char.IsAsciiDigit));
+            var digits = string.Concat((await ReadAsync(tree.Find("PG_VERSION"), token)).TakeWhile(char.IsAsciiDigit));
             var major = int.TryParse(digits, CultureInfo.InvariantCulture, out var number) ? number : 0;
-            await AppendAsync(
-                Auto,
-                Settings.Where(one => one.Since <= major).ToDictionary(one => one.Name, one => one.Value)
-            );
+            var settings = Settings.Where(one => one.Since <= major).ToDictionary(one => one.Name, one => one.Value);
+            await AppendAsync(data, tree, Auto, settings, token);
         }
 
         // Only this file and those that it includes can name another data directory.
-        if (
-            IsSelected(data, Main)
-            && (await ReadAsync(tree.Find(Main))).Split('\n').Select(ConfigLine.Parse).Any(MayRedirect)
-        )
-            await AppendAsync(Main, new() { ["data_directory"] = TargetOf(data) });
+        if ((await ReadMainAsync(data, tree, token)).Any(MayRedirect))
+            await AppendAsync(data, tree, Main, new() { ["data_directory"] = TargetOf(data) }, token);
 
         static bool MayRedirect(ConfigLine? line) =>
-            line?.Name is "data_directory" or "include" or "include_if_exists" or "include_dir";
+            IsDataDirectory(line) || line?.Name is "include" or "include_if_exists" or "include_dir";
+    }
 
-        async Task<string> ReadAsync(Node? file) =>
-            file?.Type switch
-            {
-                NodeType.File => ByteText.Decode(await new StoredFiles(_source).ReadAsync(file, token)),
-                NodeType.SymbolicLink => RecoverySettings.Format([new("include_if_exists", file.LinkTarget)]),
-                _ => "",
-            };
+    private static bool IsDataDirectory(ConfigLine? line) => line?.Name == "data_directory";
 
-        async Task AppendAsync(string name, Dictionary<string, string> settings)
+    private async Task<IEnumerable<ConfigLine?>> ReadMainAsync(string directory, Tree tree, CancellationToken token) =>
+        IsSelected(directory, Main) ? (await ReadAsync(tree.Find(Main), token)).Split('\n').Select(ConfigLine.Parse) : [];
+
+    private async Task<string> ReadAsync(Node? file, CancellationToken token) =>
+        file?.Type switch
         {
-            var text = $"{await ReadAsync(tree.Find(name))}\n# Added by Holdfast: this is an isolated copy.\n";
-            var content = ByteText.Encode(text + RecoverySettings.Format(settings));
-            var like = tree.Find(name) is { Type: NodeType.File } file ? file : version with { Name = name };
-            var saved = await _source.SaveAsync(BlobKind.Data, content, token);
-            _edits.Add(
-                (data.TrimStart('/'), like with { Size = (ulong)content.Length, Content = [saved.Id], Links = 1 })
-            );
-        }
+            NodeType.File => ByteText.Decode(await new StoredFiles(_source).ReadAsync(file, token)),
+            NodeType.SymbolicLink => RecoverySettings.Format([new("include_if_exists", file.LinkTarget)]),
+            _ => "",
+        };
+
+    private async Task AppendAsync(
+        string directory,
+        Tree tree,
+        string name,
+        Dictionary<string, string> settings,
+        CancellationToken token
+    )
+    {
+        var text = $"{await ReadAsync(tree.Find(name), token)}\n# Added by Holdfast: this is an isolated copy.\n";
+        var content = ByteText.Encode(text + RecoverySettings.Format(settings));
+        var like = tree.Find(name) is { Type: NodeType.File } file ? file : tree.Find("PG_VERSION")! with { Name = name };
+        var saved = await _source.SaveAsync(BlobKind.Data, content, token);
+        _edits.Add(
+            (directory.TrimStart('/'), like with { Size = (ulong)content.Length, Content = [saved.Id], Links = 1 })
+        );
     }
 
     private HoldfastException Refusal(string data, string cause) =>

@@ -39,7 +39,8 @@ internal sealed class RestoreBatch(IRestoreSource vault, TargetRoot target, Rest
     }
 
     /// <summary>Restores the files' contents and metadata.</summary>
-    public async Task RunAsync(bool isLast, CancellationToken cancellationToken)
+    /// <param name="deleteExtra">Is called before the files are written, if they may not fit otherwise.</param>
+    public async Task RunAsync(bool isLast, Action? deleteExtra, CancellationToken cancellationToken)
     {
         var workers = request.Workers ?? Math.Min(vault.IsNear ? Environment.ProcessorCount + 1 : 2 * Environment.ProcessorCount, MaxWorkers);
         var parallel = new ParallelOptions { MaxDegreeOfParallelism = workers, CancellationToken = cancellationToken };
@@ -55,6 +56,12 @@ internal sealed class RestoreBatch(IRestoreSource vault, TargetRoot target, Rest
             });
             if (isLast) log.KnowTotals();
             if (request.DryRun) return;
+
+            if (deleteExtra is not null && !HasRoom(LinuxPath.Of("."), _files.Sum(file => file.BytesToWrite) * 11 / 10))
+            {
+                await ConfirmPacksAsync(parallel);
+                deleteExtra();
+            }
 
             await ReadPacksAsync(Write, parallel);
             Replacements.Commit();
@@ -80,16 +87,50 @@ internal sealed class RestoreBatch(IRestoreSource vault, TargetRoot target, Rest
 
     private async Task ReadPacksAsync(Receiver receive, ParallelOptions parallel)
     {
-        await Parallel.ForEachAsync(_packs, parallel, (pack, token) =>
-            ReadAsync(pack.Key, new(pack.Value), receive, token));
+        await ConfirmPacksAsync(parallel, receive);
         _packs.Clear();
+    }
+
+    /// <summary>Reads all that is planned, and fails the files whose data the vault cannot deliver.</summary>
+    private Task ConfirmPacksAsync(ParallelOptions parallel, Receiver? receive = null) =>
+        Parallel.ForEachAsync(_packs, parallel, (pack, token) =>
+            ReadAsync(pack.Key, new(pack.Value), receive ?? (static (_, _, _) => { }), token));
+
+    private bool HasRoom(LinuxPath path, long bytes)
+    {
+        using var open = target.Open(path, LibC.PathOnly);
+        return VolumeStat.Of(open) is var disk && (disk.TotalBytes == 0 || disk.FreeBytes >= bytes);
+    }
+
+    /// <summary>Fails the files that would grow beyond the free space, while they still have their old content.</summary>
+    private void RequireRoomInPlace(List<RestoredFile> files)
+    {
+        var planned = 0L;
+        foreach (var file in files)
+        {
+            try
+            {
+                var size = (long)(target.TryStat(file.Path)?.Size ?? 0);
+                var growth = file.Replacement!.Places.Where(place => place.Count == 1)
+                    .Sum(place => Math.Clamp(place.Offset + place.Length - size, 0, place.Length));
+                if (growth > 0 && !HasRoom(file.Path, planned + growth))
+                    throw new LinuxError(Errno.NoSpace, "write", "its new content does not fit, so it is unchanged");
+                planned += growth;
+            }
+            catch (LinuxError error)
+            {
+                Fail(file, error.Message, inTarget: true);
+            }
+        }
     }
 
     private async Task WriteInPlaceAsync(ParallelOptions parallel)
     {
         var files = _files.FindAll(file => file is { HasFailed: false, Replacement.IsImpossible: true });
         files.ForEach(file => AddToPacks(file.Replacement!.Places));
-        await ReadPacksAsync(static (_, _, _) => { }, parallel);
+        await ConfirmPacksAsync(parallel);
+        _packs.Clear();
+        RequireRoomInPlace(files.FindAll(file => !file.HasFailed));
         foreach (var file in files.Where(file => !file.HasFailed))
         {
             Replacements.Discard(file);
@@ -110,8 +151,7 @@ internal sealed class RestoreBatch(IRestoreSource vault, TargetRoot target, Rest
             if (places is null) return null;
             var kind = !file.Existed ? RestoreActionKind.Create : places.Count == 0 && !WasLonger(file) ? RestoreActionKind.Keep : RestoreActionKind.Update;
             if (file.Found == FoundFile.Shared && (kind == RestoreActionKind.Update || !HasMetadata(file)))
-                // They were found a moment ago.
-                (file.Found, places) = (FoundFile.Replaced, All(file, cancellationToken)!);
+                (file.Found, places) = (FoundFile.Replaced, All(file, cancellationToken)!); // Found a moment ago.
             if (file.Found == FoundFile.Replaced)
                 (kind, file.Replacement) = (RestoreActionKind.Update, new(file, places, compared: null));
 
@@ -134,7 +174,7 @@ internal sealed class RestoreBatch(IRestoreSource vault, TargetRoot target, Rest
         }
         catch (Exception error) when (error is LinuxError or HoldfastException { Kind: ErrorKind.Conflict })
         {
-            Fail(file, error.Message);
+            Fail(file, error.Message, inTarget: error is LinuxError);
             return null;
         }
     }
@@ -373,10 +413,10 @@ internal sealed class RestoreBatch(IRestoreSource vault, TargetRoot target, Rest
             }
         }
 
-        Fail(file, error.Message);
+        Fail(file, error.Message, inTarget: true);
     }
 
-    private void Fail(RestoredFile file, string message)
+    private void Fail(RestoredFile file, string message, bool inTarget = false)
     {
         lock (file)
         {
@@ -386,6 +426,6 @@ internal sealed class RestoreBatch(IRestoreSource vault, TargetRoot target, Rest
             file.HasFailed = true;
         }
 
-        log.Report(file.SnapshotPath, FileIssueKind.Unreadable, message);
+        log.Report(file.SnapshotPath, FileIssueKind.Unreadable, message, inTarget);
     }
 }

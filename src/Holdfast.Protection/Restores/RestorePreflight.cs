@@ -1,4 +1,7 @@
+using Holdfast.Protection.Backups;
 using Holdfast.Protection.Coverage;
+using Holdfast.Protection.Databases.Files;
+using Holdfast.Protection.Reporting;
 using Holdfast.Vault.Repository;
 using Holdfast.Vault.Snapshots;
 using Holdfast.Vault.Trees;
@@ -87,6 +90,36 @@ public sealed record RestorePreflight(Snapshot Snapshot, string Directory, strin
         var survey = new RestoreSurvey(source, request.Selection, accounts, databases);
         await survey.VisitAsync("/", request.Tree, token);
         databases.RequireNoDeletion(request);
+        if (request is { DeleteIn: null, Overwrite: OverwriteMode.Always or OverwriteMode.IfChanged })
+            RequireNoLaterWal(survey, request);
         return (source, survey);
+    }
+
+    /// <summary>PostgreSQL would replay such WAL on the restored files, so that they are not those of the snapshot.</summary>
+    private static void RequireNoLaterWal(RestoreSurvey survey, RestoreRequest request)
+    {
+        foreach (var (path, tree) in survey.WalDirectories)
+        {
+            var directory = request.Target.TrimEnd('/') + path;
+            if (
+                PostgresPart
+                    .Entries(directory)
+                    .Exists(name =>
+                        name.Length == 24
+                        && name.All(char.IsAsciiHexDigit)
+                        && tree.Find(name) is null
+                        && request.Selection.Select(SnapshotPaths.Join(path, name)).IsSelected
+                    )
+            )
+                throw new HoldfastException(
+                    ErrorKind.Conflict,
+                    "restore.database-mixed",
+                    NameText.ForPeople(
+                        $"{directory} has WAL files that the snapshot lacks, and PostgreSQL would apply them to the "
+                            + "restored database. Nothing was changed."
+                    ),
+                    "Add --delete to remove them, or restore to an empty directory."
+                );
+        }
     }
 }

@@ -21,6 +21,12 @@ internal sealed class RestoreSurvey(
     /// <summary>Gets the symlinks in them.</summary>
     public List<(string Path, Node Node)> PostgresLinks { get; } = [];
 
+    /// <summary>Gets the directories with a <c>postgresql.conf</c> but no data, as Debian has them in /etc.</summary>
+    public Dictionary<string, Tree> PostgresConfigurations { get; } = [];
+
+    /// <summary>Gets the WAL directories.</summary>
+    public Dictionary<string, Tree> WalDirectories { get; } = [];
+
     /// <summary>Returns whether anything is selected in a directory or below.</summary>
     /// <exception cref="HoldfastException">Code <c>restore.database-running</c>.</exception>
     public async Task<bool> VisitAsync(string path, BlobId id, CancellationToken token)
@@ -40,6 +46,10 @@ internal sealed class RestoreSurvey(
         var engine = DataDirectories.EngineOf(Has, Has);
         if (engine == DataDirectories.Postgres)
             PostgresDirectories[path] = tree;
+        else if (Has(PostgresCopies.Main))
+            PostgresConfigurations[path] = tree;
+        else if (Has("archive_status"))
+            WalDirectories[path] = tree;
 
         var isAnySelected = false;
         foreach (var node in tree.Nodes)

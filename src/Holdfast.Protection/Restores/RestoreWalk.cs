@@ -15,6 +15,7 @@ internal sealed class RestoreWalk(IRestoreSource vault, TargetRoot? target, Rest
     private readonly Dictionary<(ulong Device, ulong Inode, int Content), FirstName> _hardLinks = [];
     private readonly List<(LinuxPath Directory, string SnapshotPath, Node Node)> _laterLinks = [];
     private readonly HashSet<(ulong Device, ulong Inode)> _keptLinks = [];
+    private readonly List<(Frame Directory, string Name)> _extra = [];
     private ExtraFileRemover? _remover;
     private CancellationToken _stop;
     private RestoreBatch? _batch;
@@ -25,6 +26,9 @@ internal sealed class RestoreWalk(IRestoreSource vault, TargetRoot? target, Rest
         await WalkAsync(Held(new(LinuxPath.Of(""), "/", null, null, IsMade: true)), request.Tree, isWhole: false, cancellationToken);
         await EndBatchAsync(isLast: true, cancellationToken);
         foreach (var (directory, snapshotPath, node) in _laterLinks) Try(snapshotPath, () => Link(directory, snapshotPath, node));
+        DeleteExtra();
+        if (_extra.Count > 0)
+            log.Report("/", FileIssueKind.Unreadable, $"The vault lacks data, so {Extra(_extra.Count)} kept.");
         for (var at = _directories.Count - 1; at >= 0; at--) Finish(_directories[at]);
         if (!request.DryRun && request.Sync) Try("/", target!.SyncFuseDirectories);
         if (!request.DryRun && request.Sync && target!.Sync() is { } wrong) log.Report("/", FileIssueKind.Unreadable, $"Could not flush the restored data to disk: {wrong}");
@@ -116,10 +120,10 @@ internal sealed class RestoreWalk(IRestoreSource vault, TargetRoot? target, Rest
             return;
         }
 
-        var (found, getsAccessList) = (FoundFile.None, false);
+        var (found, getsAccessList, beforeWrite) = (FoundFile.None, false, removeSidecars);
         if (node.Content is null || !Try(snapshotPath, () =>
         {
-            if (!frame.IsNew) found = MakeRoomForFile(frame.Path, node);
+            if (!frame.IsNew) found = MakeRoomForFile(frame.Path, node, ref beforeWrite);
             // A database keeps its WAL until its own data arrives, because the vault may fail to deliver that.
             if (found == FoundFile.None || request.DryRun) removeSidecars?.Invoke();
             getsAccessList = GivesAccessList(frame);
@@ -129,7 +133,7 @@ internal sealed class RestoreWalk(IRestoreSource vault, TargetRoot? target, Rest
         }
 
         _batch ??= new(vault, target!, request, log);
-        name.File = new(frame.Path, frame.SnapshotPath, node, found, getsAccessList) { BeforeWrite = removeSidecars };
+        name.File = new(frame.Path, frame.SnapshotPath, node, found, getsAccessList) { BeforeWrite = beforeWrite };
         _batch.Add(name.File);
         if (_batch.Pieces >= RestoreBatch.MaxPieces) await EndBatchAsync(isLast: false, cancellationToken);
     }
@@ -152,7 +156,7 @@ internal sealed class RestoreWalk(IRestoreSource vault, TargetRoot? target, Rest
     {
         if (_batch is not { } batch) return;
         _batch = null;
-        await batch.RunAsync(isLast, cancellationToken);
+        await batch.RunAsync(isLast, _extra.Count > 0 ? DeleteExtra : null, cancellationToken);
     }
 
     // While a backup runs the inode of a file that is removed may become another file's: only names of one content are names of one file.
@@ -164,16 +168,16 @@ internal sealed class RestoreWalk(IRestoreSource vault, TargetRoot? target, Rest
         return (node.DeviceId, node.Inode, content.ToHashCode());
     }
 
-    /// <summary>
-    /// What is there. Only a directory is removed now: anything else stays until its replacement is whole.
-    /// </summary>
-    private FoundFile MakeRoomForFile(LinuxPath directory, Node node)
+    /// <summary>What is there. Whatever has content stays until its replacement is whole.</summary>
+    private FoundFile MakeRoomForFile(LinuxPath directory, Node node, ref Action? beforeWrite)
     {
         if (target?.TryStat(directory.Child(node.Name)) is not { } stat) return FoundFile.None;
         if (stat.Type == NodeType.File && stat.Links == 1) return FoundFile.Own;
         // A file with other names is never written to: those may be somebody else's, or of another file of the snapshot. With several names there too it may be as it was.
         if (stat.Type == NodeType.File && node.Links > 1 && _keptLinks.Add((stat.Device, stat.Inode))) return FoundFile.Shared;
-        if (stat.Type == NodeType.Directory) MakeRoom(directory, node.Name, stat);
+        if (stat.Type == NodeType.Directory && request is { DeleteIn: not null, DryRun: false })
+            beforeWrite += () => MakeRoom(directory, node.Name, stat);
+        else if (stat.Type == NodeType.Directory) MakeRoom(directory, node.Name, stat);
         return FoundFile.Replaced;
     }
 
@@ -311,7 +315,13 @@ internal sealed class RestoreWalk(IRestoreSource vault, TargetRoot? target, Rest
     private void Delete(Frame frame, Frame held, HashSet<string> names)
     {
         if (target is null || !frame.IsMade || frame.IsNew || target.TryStat(frame.Path.Text.Length == 0 ? LinuxPath.Of(".") : frame.Path) is null) return;
-        var extra = target.List(frame.Path).Where(name => !names.Contains(name) && _remover!.MayRemove(frame.Path.Child(name))).ToList();
+        var listed = target.List(frame.Path).ToHashSet(StringComparer.Ordinal);
+
+        // A file system that ignores case lists a restored file under the spelling that it had.
+        var spellings = names.Except(listed).Where(name => target.TryStat(frame.Path.Child(name)) is not null)
+            .ToHashSet(StringComparer.OrdinalIgnoreCase);
+        var extra = listed.Except(names).Where(name => !spellings.Contains(name)).ToList()
+            .FindAll(name => _remover!.MayRemove(frame.Path.Child(name)));
         extra = extra.FindAll(name => !frame.Sqlite!.BelongsToRemainingFile(name, extra));
         if (extra.Count == 0) return;
         extra.ForEach(name => RedisRestoreGuard.RequireStopped(target, frame.Path, name));
@@ -328,7 +338,22 @@ internal sealed class RestoreWalk(IRestoreSource vault, TargetRoot? target, Rest
             return;
         }
 
-        foreach (var name in extra) Try(SnapshotPaths.Join(frame.SnapshotPath, name), () => _remover!.Remove(frame.Path, name));
+        _extra.AddRange(extra.Select(name => (frame, name)));
+    }
+
+    // An extra entry may be the only good copy of a file that the vault has lost, under another name.
+    private void DeleteExtra()
+    {
+        if (log.Result is var result && result.Failures > result.TargetFailures) return;
+        foreach (var (directory, name) in _extra)
+        {
+            Try(SnapshotPaths.Join(directory.SnapshotPath, name), () =>
+            {
+                if (target!.TryStat(directory.Path.Child(name)) is not null) _remover!.Remove(directory.Path, name);
+            });
+        }
+
+        _extra.Clear();
     }
 
     private static string Extra(int count) => count == 1 ? "1 extra entry was" : $"{count} extra entries were";

@@ -20,6 +20,18 @@ public static class SnapshotDefects
             )
             : null;
 
+    /// <summary>The error for a repaired snapshot that would replace a file, which may be its last good copy.</summary>
+    public static HoldfastException RepairedOverwrite(Snapshot snapshot, string path) =>
+        new(
+            ErrorKind.Conflict,
+            "restore.repaired-overwrite",
+            NameText.ForPeople(
+                $"Snapshot {snapshot.ShortId} was repaired and lacks data, so it must not replace {path}. "
+                    + "Nothing was changed."
+            ),
+            "Choose a new target, or another snapshot. 'restore --overwrite never' adds only the missing files."
+        );
+
     /// <summary>Returns the sources, mounts and databases that the backup missed, and that the use includes.</summary>
     internal static IEnumerable<string> MissedSources(Snapshot snapshot, SnapshotUse use) =>
         from source in snapshot.Facts.MissedSources

@@ -155,7 +155,11 @@ public sealed class DirectoryBackend : IVaultBackend
         Run(() => _layout.Folders.Where(Directory.Exists).Sum(folder => Leftovers.Remove(folder, writtenBefore, cancellationToken)), cancellationToken);
 
     /// <inheritdoc/>
-    public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+    public ValueTask DisposeAsync()
+    {
+        _reserve.Renew();
+        return ValueTask.CompletedTask;
+    }
 
     /// <summary>Runs file calls, which block whoever runs them, and turns what the system says into what back ends say.</summary>
     /// <remarks>On the caller's thread: another would be blocked as long, and to hand each call over took more of a short command than the calls. Who wants several at once has threads for them.</remarks>

@@ -11,7 +11,8 @@ internal static class Problems
     private const string Heal = "Back up again, or run 'holdfast vault repair --from VAULT'. Failing that, ";
     private const string RepairIndex = Heal + "rebuild the index: holdfast vault repair index.";
     private const string RepairPacks = Heal + "discard the lost data: holdfast vault repair packs.";
-    private const string RepairSnapshots = Heal + "discard the lost files: holdfast vault repair snapshots.";
+    private const string RepairSnapshots =
+        Heal + "discard the lost files: holdfast vault repair snapshots --forget --apply.";
     private const string FirstIndex = "It may be in an unindexed pack. Run 'holdfast vault repair index' and check again before repairing snapshots.";
     private const string Tidy = "No data is lost; prune removes it.";
 

@@ -14,8 +14,6 @@ namespace Holdfast.Vault.Keeping;
 /// <param name="decide">Has no side effects. It also sees the snapshots that earlier turns have removed.</param>
 public sealed class Forgetter(VaultRepository vault, Func<SnapshotInventory, ForgetPlan> decide, TimeProvider time)
 {
-    private static readonly VaultFile NoSnapshot = new(VaultFileKind.Snapshot, new string('0', 64));
-
     private readonly ExclusiveTurns _turns = new(vault, time);
     private readonly DamagedSnapshots _damaged = new(vault);
     private readonly ConcurrentDictionary<string, bool> _removed = [];
@@ -52,9 +50,8 @@ public sealed class Forgetter(VaultRepository vault, Func<SnapshotInventory, For
         if (OnPlanned is { } planned)
             await planned(Inventory, plan);
 
-        // A vault that refuses deletions would get another copy in the trash with each run.
         if (plan is { DeleteAfter: not null, Forget.Count: > 0 })
-            await vault.Backend.RemoveAsync(NoSnapshot, token);
+            await SnapshotFiles.RequireRemovableAsync(vault, token);
         try
         {
             while (RemovalsOf(plan).Any(IsPending))

@@ -87,6 +87,27 @@ public static class SnapshotFiles
         return saved;
     }
 
+    /// <summary>Call it before a replacement, or a vault that refuses deletions gets a copy with each attempt.</summary>
+    /// <exception cref="HoldfastException">Code <c>vault.read-only</c>.</exception>
+    public static async Task RequireRemovableAsync(VaultRepository vault, CancellationToken token)
+    {
+        try
+        {
+            await vault.Backend.RemoveAsync(new(VaultFileKind.Snapshot, new string('0', 64)), token);
+        }
+        catch (HoldfastException error) when (error.Code == "vault.read-only")
+        {
+            throw new HoldfastException(
+                error.Kind,
+                error.Code,
+                $"The vault {vault.Backend.Location} does not allow deleting snapshots. If it is append-only, apply "
+                    + "retention on its server, and stop the prune jobs that use it from here.",
+                "Otherwise check the write permissions. Nothing was changed.",
+                error
+            );
+        }
+    }
+
     /// <summary>Removes one. What it alone needed stays until a prune.</summary>
     public static Task RemoveAsync(VaultRepository vault, Snapshot snapshot, CancellationToken cancellationToken) =>
         vault.Backend.RemoveAsync(new(VaultFileKind.Snapshot, snapshot.Id), cancellationToken);

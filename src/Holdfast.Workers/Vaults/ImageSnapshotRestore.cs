@@ -50,6 +50,9 @@ internal sealed class ImageSnapshotRestore(
             Directory.CreateDirectory(target);
         target = FileIn(target);
 
+        // A device has no length here. It may be the only place that is large enough.
+        if (RepairNote.Length > 0 && new FileInfo(target) is { Exists: true, LinkTarget: null, Length: > 0 })
+            throw SnapshotDefects.RepairedOverwrite(snapshot, target);
         await options.ConfirmOverwrite(snapshot, target == source, () =>
             Task.FromResult(Path.Exists(target) ? target : null)
         );

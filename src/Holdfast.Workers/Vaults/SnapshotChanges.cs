@@ -41,6 +41,8 @@ internal static class SnapshotChanges
         CancellationToken stop
     )
     {
+        if (!dryRun)
+            await SnapshotFiles.RequireRemovableAsync(vault, stop);
         List<SnapshotChange> done = [];
         foreach (var before in snapshots.Where(snapshot => snapshot.DeleteAfter() is not null))
         {

@@ -195,6 +195,13 @@ internal sealed class SnapshotRestore(
         request = inside is null
             ? await preflight.RunAsync(vault, request, Warn, cancellationToken)
             : await preflight.RunAsync(inside, request, Warn, cancellationToken);
+        if (snapshot.HasTag(ReservedTags.Repaired))
+        {
+            var isDeleting = request.DeleteIn is not null && BytePaths.HasContent(request.Target);
+            if ((isDeleting ? "" : await NewRestore().FindConflictAsync(request, cancellationToken)) is { } replaced)
+                throw SnapshotDefects.RepairedOverwrite(snapshot, request.Target.TrimEnd('/') + replaced);
+        }
+
         foreach (var warning in syncs.Warnings)
             Warn(warning);
         options.ConfirmDelete?.Invoke(snapshot);

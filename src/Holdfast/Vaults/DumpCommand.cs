@@ -37,9 +37,12 @@ internal static class DumpCommand
                 var vault = await opened.ReadableAsync(cancellationToken);
                 var choice = SnapshotChoice.Parse(run.Get(name));
                 var use = insideImage is null ? new SnapshotUse(choice.Path) { Entry = run.Get(file) } : new();
+                use = use with { Target = run.Get(target) };
                 var which = await filter.ReadAsync(run, [run.Get(name)], cancellationToken);
                 var snapshot =
                     await SnapshotFinder.FindAsync(vault, choice, which, use, run.Report.Warn, cancellationToken);
+                if (snapshot.HasTag(ReservedTags.Repaired) && use.Target is { } kept && BytePaths.HasContent(kept))
+                    throw SnapshotDefects.RepairedOverwrite(snapshot, kept);
                 var wanted = $"{choice.Path}/{run.Get(file)}";
                 await using var image = insideImage is null ? null : await insideImage.OpenAsync(vault, snapshot, [InsideImage.Rooted(wanted)], run.Report.Warn, run.Surroundings.Time, cancellationToken);
                 wanted = image is null ? wanted : await image.ResolveAsync(wanted, explainsLinks: true, cancellationToken);

@@ -36,7 +36,15 @@ internal static class EmptyTrashCommand
             {
                 Confirmation.Ask(run, yes, $"Delete {Count()} permanently?");
                 var shown = plan.Purge.Select(snapshot => snapshot.Id).ToHashSet();
-                plan = await Forgetting(snapshot => shown.Contains(snapshot.Id)).RunAsync(stop);
+                try
+                {
+                    plan = await Forgetting(snapshot => shown.Contains(snapshot.Id)).RunAsync(stop);
+                }
+                catch (HoldfastException error) when (error.Code == "vault.full")
+                {
+                    const string Hint = "It has no room even for a lock file. Free a few megabytes, and run it again.";
+                    throw new HoldfastException(error.Kind, error.Code, error.Message, Hint, error);
+                }
             }
 
             // Without snapshots all data looks unused, but they may be lost or still being copied here.

@@ -107,6 +107,35 @@ public sealed class DatabaseRestoreGuardTests : FileCommandTest
         Assert.Equal("", File.ReadAllText($"{Scratch["out"]}{Data}/pg/postgresql.auto.conf"));
     }
 
+    [Fact]
+    public async Task Debians_configuration_of_a_copy_names_the_copy()
+    {
+        LayOutPostgres("../wal");
+        Scratch.Write("data/etc/postgresql.conf", $"data_directory = '{Data}/pg'\n");
+        var unrelated = Scratch.Write("data/etc/other/postgresql.conf", "data_directory = '/srv/other'\n");
+        await BackUpAsync(Data);
+
+        await SucceedsAsync("restore", $"latest:{Data}", "--target", Scratch["out"]);
+
+        Assert.Equal($"data_directory = '{Scratch["out/pg"]}'", File.ReadLines(Scratch["out/etc/postgresql.conf"]).Last());
+        Assert.Equal(File.ReadAllText(unrelated), File.ReadAllText(Scratch["out/etc/other/postgresql.conf"]));
+    }
+
+    [Fact]
+    public async Task A_stopped_PostgreSQL_is_not_restored_beside_its_later_WAL()
+    {
+        LayOutPostgres("../wal");
+        await BackUpAsync(Data);
+        var later = Scratch.Write("data/wal/000000010000000000000002", "a deletion");
+        string[] restore = ["restore", $"latest:{Data}", "--target", Data];
+
+        await FailsAsync("restore.database-mixed", restore);
+        await SucceedsAsync([.. restore, "--include", "/a"]);
+        await SucceedsAsync([.. restore, "--delete"]);
+
+        Assert.False(File.Exists(later));
+    }
+
     private void LayOutPostgres(string wal)
     {
         foreach (var name in (string[])["global/pg_control", "postgresql.auto.conf", "postmaster.opts"])

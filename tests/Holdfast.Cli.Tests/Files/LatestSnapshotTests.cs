@@ -39,6 +39,19 @@ public sealed class LatestSnapshotTests : FileCommandTest
     }
 
     [Fact]
+    public async Task A_dump_over_a_file_takes_this_machines_snapshot()
+    {
+        await SucceedsAsync("backup", Data);
+        var own = Content;
+        Scratch.Write("data/a", "another machine's");
+        await SucceedsAsync("backup", Data, "--host", "another");
+
+        await SucceedsAsync("dump", "latest", $"{Data}/a", "--target", $"{Data}/a");
+
+        Assert.Equal(own, Content);
+    }
+
+    [Fact]
     public async Task Other_work_goes_on_with_a_suspect_snapshot()
     {
         var (good, suspect) = await EncryptAsync();

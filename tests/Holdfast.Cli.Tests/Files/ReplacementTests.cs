@@ -117,6 +117,67 @@ public sealed class ReplacementTests : FileCommandTest
             """
         );
 
+    [Fact]
+    public async Task Nothing_is_deleted_if_the_vault_cannot_deliver_a_file()
+    {
+        await SaveAndChangeAsync("backup", Data);
+        DamageLargestPack();
+        File.Move(Large, $"{Large}.renamed");
+        var inside = Scratch.Write("data/large/inside", "precious");
+
+        await FailsAsync("restore.incomplete", "restore", $"latest:{Data}", "--target", Data, "--delete");
+
+        Assert.True(File.Exists($"{Large}.renamed") && File.Exists(inside));
+    }
+
+    [Fact]
+    public async Task A_repaired_snapshot_replaces_no_file()
+    {
+        await SaveAndChangeAsync("backup", Data);
+        File.Delete(Directory.GetFiles(Scratch["vault/data"], "*", SearchOption.AllDirectories).MaxBy(LengthOf)!);
+        await Scratch.RunAsync("vault", "repair", "index", "--apply");
+        await Scratch.RunAsync("vault", "repair", "snapshots", "--apply", "--forget");
+        string[] restore = ["restore", $"latest:{Data}", "--target", Data];
+
+        await FailsAsync("restore.repaired-overwrite", restore);
+        await FailsAsync("restore.repaired-overwrite", [.. restore, "--overwrite", "never", "--delete"]);
+        await FailsAsync("restore.repaired-overwrite", "dump", "latest", Large, "--target", Large);
+        await FailsAsync("restore.snapshot-repaired", [.. restore, "--overwrite", "never"]);
+
+        Assert.True(_present.SequenceEqual(File.ReadAllBytes(Large)));
+
+        static long LengthOf(string path) => new FileInfo(path).Length;
+    }
+
+    [RootFact]
+    [Tier(Tier.Integration)]
+    public Task On_a_small_disk_deletions_make_room_and_a_file_that_cannot_grow_stays() =>
+        InMountNamespaceAsync(
+            """
+            mount -t tmpfs -o size=16m small data; head -c 10M /dev/urandom | tee saved >data/large
+            holdfast backup "$PWD/data"; mv data/large data/large.locked
+            holdfast restore "latest:$PWD/data" --target data --delete
+            cmp saved data/large; test "$(ls -A data)" = large
+            head -c 7M /dev/urandom | tee present >data/large; head -c 8M /dev/zero >data/other
+            if holdfast restore "latest:$PWD/data" --target data; then exit 1; fi
+            cmp present data/large
+            """
+        );
+
+    [RootFact]
+    [Tier(Tier.Integration)]
+    public Task The_trash_of_a_vault_on_a_full_disk_is_filled_and_emptied() =>
+        InMountNamespaceAsync(
+            """
+            mv vault empty; mkdir vault; mount -t tmpfs -o size=24m small vault; cp -a empty/. vault
+            for round in 1 2 3; do head -c 4M /dev/urandom >data/large; holdfast backup "$PWD/data"; done
+            fill() { cat /dev/zero >>vault/fill || true; }
+            fill; holdfast vault forget --keep-last 1 --delay 7d --prune
+            fill; holdfast vault empty-trash --dry-run; holdfast vault empty-trash
+            test "$(df --output=avail vault | tail -n 1)" -gt 6000; holdfast vault check --read-data
+            """
+        );
+
     [RootFact, Slow]
     [Tier(Tier.Integration)]
     public Task On_FUSE_each_file_and_directory_is_synced() =>
