@@ -41,14 +41,12 @@ public sealed class LatestSnapshotTests : FileCommandTest
     [Fact]
     public async Task A_dump_over_a_file_takes_this_machines_snapshot()
     {
-        await SucceedsAsync("backup", Data);
-        var own = Content;
-        Scratch.Write("data/a", "another machine's");
-        await SucceedsAsync("backup", Data, "--host", "another");
+        await BackUpAsync(Data);
+        await BackUpOnAsync("web2");
 
         await SucceedsAsync("dump", "latest", $"{Data}/a", "--target", $"{Data}/a");
 
-        Assert.Equal(own, Content);
+        Assert.Equal("one", Content);
     }
 
     [Fact]
