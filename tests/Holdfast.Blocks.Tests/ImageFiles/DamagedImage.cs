@@ -34,7 +34,8 @@ internal static class DamagedImage
         Assert.Equal("a\nc\np1", await workspace.ShellAsync("cat all/p1/home/*; ls all; ls outside"));
         archive.FailedWith("restore.incomplete");
         Assert.Equal("a\nc", await workspace.ShellAsync("tar tf home.tar"));
-        Assert.Equal("/p1/home/a\n/p1/home/c\n", listing.Succeeded());
+        listing.FailedWith("snapshot.listing-incomplete");
+        Assert.Equal("/p1/home/a\n/p1/home/c\n", listing.Output);
         Assert.Contains("'/p1/home/b' is left out", listing.Errors);
         (await workspace.TryShellAsync("$1 dump latest /p1/home/b --inside")).FailedWith("inside.unreadable");
     }
