@@ -37,7 +37,7 @@ internal static class SafetyCopyStep
             return Add(plan, used, await VaultSpace.ProbeAsync(context, cancellationToken));
         var losses = used.Select(one =>
             $"The contents of the disk for {one.Item} are lost. No safety copy is saved, because "
-                + $"--{SkipOption.Name} is given."
+            + $"--{SkipOption.Name} is given."
         );
         return plan with { Warnings = [.. plan.Warnings, .. losses] };
     }

@@ -50,8 +50,8 @@ internal static class SuspectOption
             where selector.IsSuspect(one.Snapshot)
             group one.Item by one.Snapshot into items
             let good = selector.Select(SuspectSnapshots.Before(items.Key, selector.Known), "").Snapshot
-            let text =
-                $"Snapshot {SnapshotSelector.Describe(items.Key)} of {string.Join(", ", items.Distinct())} is suspect: "
+            let text = $"Snapshot {SnapshotSelector.Describe(items.Key)} of "
+                + $"{string.Join(", ", items.Distinct())} is suspect: "
                 + "most files were replaced with data that looks encrypted. "
                 + (
                     good is null

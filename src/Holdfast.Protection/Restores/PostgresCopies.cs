@@ -176,7 +176,9 @@ internal sealed class PostgresCopies(RestorePreflight restore, RestoreRequest re
     private static bool IsDataDirectory(ConfigLine? line) => line?.Name == "data_directory";
 
     private async Task<IEnumerable<ConfigLine?>> ReadMainAsync(string directory, Tree tree, CancellationToken token) =>
-        IsSelected(directory, Main) ? (await ReadAsync(tree.Find(Main), token)).Split('\n').Select(ConfigLine.Parse) : [];
+        IsSelected(directory, Main)
+            ? (await ReadAsync(tree.Find(Main), token)).Split('\n').Select(ConfigLine.Parse)
+            : [];
 
     private async Task<string> ReadAsync(Node? file, CancellationToken token) =>
         file?.Type switch
@@ -196,7 +198,12 @@ internal sealed class PostgresCopies(RestorePreflight restore, RestoreRequest re
     {
         var text = $"{await ReadAsync(tree.Find(name), token)}\n# Added by Holdfast: this is an isolated copy.\n";
         var content = ByteText.Encode(text + RecoverySettings.Format(settings));
-        var like = tree.Find(name) is { Type: NodeType.File } file ? file : tree.Find("PG_VERSION")! with { Name = name };
+        var like = tree.Find(name) is { Type: NodeType.File } file
+            ? file
+            : tree.Find("PG_VERSION")! with
+            {
+                Name = name,
+            };
         var saved = await _source.SaveAsync(BlobKind.Data, content, token);
         _edits.Add(
             (directory.TrimStart('/'), like with { Size = (ulong)content.Length, Content = [saved.Id], Links = 1 })

@@ -102,7 +102,9 @@ internal sealed class RestoreBatch(IRestoreSource vault, TargetRoot target, Rest
         return VolumeStat.Of(open) is var disk && (disk.TotalBytes == 0 || disk.FreeBytes >= bytes);
     }
 
-    /// <summary>Fails the files that would grow beyond the free space, while they still have their old content.</summary>
+    /// <summary>
+    /// Fails the files that would grow beyond the free space, while they still have their old content.
+    /// </summary>
     private void RequireRoomInPlace(List<RestoredFile> files)
     {
         var planned = 0L;

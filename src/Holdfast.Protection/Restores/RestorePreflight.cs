@@ -95,7 +95,9 @@ public sealed record RestorePreflight(Snapshot Snapshot, string Directory, strin
         return (source, survey);
     }
 
-    /// <summary>PostgreSQL would replay such WAL on the restored files, so that they are not those of the snapshot.</summary>
+    /// <summary>
+    /// PostgreSQL would replay such WAL on the restored files, so that they are not those of the snapshot.
+    /// </summary>
     private static void RequireNoLaterWal(RestoreSurvey survey, RestoreRequest request)
     {
         foreach (var (path, tree) in survey.WalDirectories)

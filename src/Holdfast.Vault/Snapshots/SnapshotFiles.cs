@@ -87,7 +87,9 @@ public static class SnapshotFiles
         return saved;
     }
 
-    /// <summary>Call it before a replacement, or a vault that refuses deletions gets a copy with each attempt.</summary>
+    /// <summary>
+    /// Call it before a replacement, or a vault that refuses deletions gets a copy with each attempt.
+    /// </summary>
     /// <exception cref="HoldfastException">Code <c>vault.read-only</c>.</exception>
     public static async Task RequireRemovableAsync(VaultRepository vault, CancellationToken token)
     {

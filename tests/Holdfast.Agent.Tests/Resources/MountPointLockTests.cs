@@ -115,8 +115,15 @@ public sealed class MountPointLockTests : IDisposable
         await using var journal = new EventJournal(null, NodeClock.Instance, time, NullLogger<EventJournal>.Instance);
         var feed = new ClusterFeed(store, NodeClock.Instance, time);
         var reporter = new ServiceReporter(node, new(store), feed, journal);
-        var monitor = new MountPointMonitor(node, feed, new(_directory.Path), reporter.PublishMountPointsAsync, () =>
-            hasLeft, journal, time);
+        var monitor = new MountPointMonitor(
+            node,
+            feed,
+            new(_directory.Path),
+            reporter.PublishMountPointsAsync,
+            () => hasLeft,
+            journal,
+            time
+        );
         await DeclareAsync(role with { PossibleOwners = [node] });
         await reporter.PublishServicesAsync(new([new("web", "Of a service.", "")]), default);
         await feed.RefreshAsync(default);

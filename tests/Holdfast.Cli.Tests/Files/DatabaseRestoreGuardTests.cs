@@ -7,7 +7,10 @@ public sealed class DatabaseRestoreGuardTests : FileCommandTest
     private const string Server = """
         chmod 755 . data; bin=$(ls -d /usr/lib/postgresql/*/bin | tail -n 1)
         as() { setpriv --reuid postgres --regid postgres --init-groups "$@"; }
-        start() { as "$bin/postgres" -D "$PWD/$1/pg" -k "$PWD/$1/pg" -h '' -F & until sql "$1" 'select 1'; do sleep 0.1; done; }
+        start() {
+          as "$bin/postgres" -D "$PWD/$1/pg" -k "$PWD/$1/pg" -h '' -F &
+          until sql "$1" 'select 1'; do sleep 0.1; done
+        }
         stop() { as "$bin/pg_ctl" -D "$PWD/$1/pg" stop; wait; }
         sql() { as "$bin/psql" -h "$PWD/$1/pg" -Atc "$2" postgres; }
         refused() { if holdfast restore "${@:2}" 2>error; then exit 1; fi; grep -F "[$1]" error; }
@@ -117,7 +120,10 @@ public sealed class DatabaseRestoreGuardTests : FileCommandTest
 
         await SucceedsAsync("restore", $"latest:{Data}", "--target", Scratch["out"]);
 
-        Assert.Equal($"data_directory = '{Scratch["out/pg"]}'", File.ReadLines(Scratch["out/etc/postgresql.conf"]).Last());
+        Assert.Equal(
+            $"data_directory = '{Scratch["out/pg"]}'",
+            File.ReadLines(Scratch["out/etc/postgresql.conf"]).Last()
+        );
         Assert.Equal(File.ReadAllText(unrelated), File.ReadAllText(Scratch["out/etc/other/postgresql.conf"]));
     }
 
