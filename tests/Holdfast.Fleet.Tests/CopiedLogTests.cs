@@ -24,7 +24,7 @@ public sealed class CopiedLogTests : OffsiteTest
             {
                 Kind = "database",
                 DataName = "orders",
-                Retention = new() { Keep = Keep("last", "1") },
+                Retention = new() { Keep = Keep("last", "1"), Delay = "0s" },
                 CopyRules =
                 [
                     new(

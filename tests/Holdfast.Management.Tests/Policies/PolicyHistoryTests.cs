@@ -84,7 +84,9 @@ public sealed class PolicyHistoryTests(DevService dev) : IClassFixture<DevServic
     [Fact]
     public async Task A_new_snapshot_has_the_offset_of_the_policys_zone()
     {
-        await dev.RunAsync(0, ["apply", "-f", "-", "--yes"], $"{PolicyOf(_name, keepLast: 5)}\nzone: Asia/Kolkata");
+        const string Schedule = "{ when: 0 2 29 2 *, zone: Asia/Kolkata }";
+        var policy = PolicyOf(_name, keepLast: 5).Replace("0 2 29 2 *", Schedule, StringComparison.Ordinal);
+        await dev.RunAsync(0, ["apply", "-f", "-", "--yes"], policy);
         await RunAsync("policy", "run", _name, "--wait");
 
         var stored = await RunAsync("vault", "cat", "snapshot", (await SnapshotsAsync())[^1], "--vault", _name);
