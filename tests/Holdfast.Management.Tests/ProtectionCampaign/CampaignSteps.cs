@@ -107,8 +107,8 @@ internal sealed class CampaignSteps(CampaignSite site, CampaignRecord record, Ra
             suspended: {{(policy.IsSuspended ? "true" : "false")}}
             items: [{{string.Join(", ", items)}}]
             vaults: [office]
-            schedule: { when: on-demand }
-            retention: { keep: { last: {{policy.Last}} }, when: on-demand }
+            schedule: { when: on-demand, delay: 0s }
+            retention: { keep: { last: {{policy.Last}} }, when: on-demand, delay: 0s }
             rpo: 26h
             """
         );
