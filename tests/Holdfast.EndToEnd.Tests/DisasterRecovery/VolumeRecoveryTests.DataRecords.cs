@@ -32,8 +32,8 @@ public sealed partial class VolumeRecoveryTests
     {
         var (a, uuid) = (lab["a"], Guid.NewGuid());
         await Cluster.ApplyAsync(a, RoleOn(Device));
-        await a.ShellAsync($"holdfast role start {Role} --wait; mkfs.ext4 -q -F -U {uuid} /tmp/other.img 16M");
-        var apply = $"echo '{RoleOn("/tmp/other.img")}' | holdfast apply -f - 2>&1";
+        await a.ShellAsync($"holdfast role start {Role} --wait; mkfs.ext4 -q -F -U {uuid} /dev/shared/wal");
+        var apply = $"echo '{RoleOn("/dev/shared/wal")}' | holdfast apply -f - 2>&1";
 
         Assert.Contains($"--uuid {uuid}", await a.ShellAsync($"! {apply}"));
         await a.ShellAsync($"mountpoint {Data}");
