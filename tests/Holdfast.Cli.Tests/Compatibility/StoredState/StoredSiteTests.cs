@@ -68,8 +68,9 @@ public sealed class StoredSiteTests(SiteSandbox site) : IClassFixture<SiteSandbo
             grep -o '^\[./3\]' /run/scratch/resumed | diff <(printf '[2/3]\n[3/3]\n') -
             describe_tree_on a /srv/documents/tree | same expected/documents
             on a rm -r /srv/documents/tree/nested
-            recover a volume documents --yes 2>&1 | tee /run/scratch/repeated
+            if recover a volume documents --yes >/run/scratch/repeated 2>&1; then exit 91; fi
             grep -F 'needs record format 3' /run/scratch/repeated
+            recover a volume documents --yes --no-safety-copy
             describe_tree_on a /srv/documents/tree | same expected/documents
             """
         );
