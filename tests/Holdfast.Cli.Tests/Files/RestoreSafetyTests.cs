@@ -153,15 +153,13 @@ public sealed class RestoreSafetyTests : FileCommandTest
 
     [Fact]
     [Tier(Tier.Integration)]
-    public async Task Delete_needs_confirmation_for_a_repaired_snapshot()
+    public async Task Delete_is_refused_for_a_repaired_snapshot_even_if_confirmed()
     {
         Scratch.Restic("backup", Data, "--tag", "hf:repaired");
         Scratch.Write("out/extra", "");
 
-        await FailsAsync("restore.delete-unsafe", [.. ToOut, "--delete"]);
-        var declined = await CommandLineRun.OfAsync(WithVault([.. ToOut, "--delete"]), "n", canAsk: true);
+        await FailsAsync("restore.repaired-overwrite", [.. ToOut, "--delete", "--yes"]);
 
-        Assert.Contains("only copies", declined.Out, StringComparison.Ordinal);
         Assert.Equal(["extra"], FilesIn("out"));
     }
 
@@ -187,6 +185,8 @@ public sealed class RestoreSafetyTests : FileCommandTest
         Scratch.Write("out/extra", "");
 
         await FailsAsync("restore.delete-unsafe", [.. ToOut, "--delete"]);
+        var declined = await CommandLineRun.OfAsync(WithVault([.. ToOut, "--delete"]), "n", canAsk: true);
+        Assert.Contains("only copies", declined.Out, StringComparison.Ordinal);
         Assert.Equal(["extra"], FilesIn("out"));
 
         await SucceedsAsync([.. ToOut, "--delete", "--yes"]);
