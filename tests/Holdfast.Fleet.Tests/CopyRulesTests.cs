@@ -148,7 +148,11 @@ public sealed class CopyRulesTests : OffsiteTest
             [
                 new(
                     job.Copies![0].Location,
-                    new() { Keep = ImmutableSortedDictionary<string, string>.Empty.Add("daily", $"{daily}"), Delay = "0s" },
+                    new()
+                    {
+                        Keep = ImmutableSortedDictionary<string, string>.Empty.Add("daily", $"{daily}"),
+                        Delay = "0s",
+                    },
                     window is null
                         ? []
                         : new Dictionary<string, PropertyValue> { ["window"] = PropertyValue.Of([window]) }
