@@ -244,7 +244,10 @@ internal sealed class RestoreWalk(IRestoreSource vault, TargetRoot? target, Rest
         if (!name.IsRestored)
         {
             // What is there in its place is another's content, and would take the place of this one's.
-            log.Report(snapshotPath, FileIssueKind.Unreadable, $"It is a hard link to '{ByteText.ToPrintable(name.Directory.Child(name.Name).Text)}', which could not be restored.");
+            // Whether the vault is at fault was counted with the first name.
+            var original = ByteText.ToPrintable(name.Directory.Child(name.Name).Text);
+            var message = $"It is a hard link to '{original}', which could not be restored.";
+            log.Report(snapshotPath, FileIssueKind.Unreadable, message, inTarget: true);
             return;
         }
 
