@@ -52,6 +52,8 @@ public static class SyncWriter
             node.Add("keep-size", ByteSize.Format(size, "K", "M", "G", "T"));
         if (sync.Brake != usual.Brake)
             node.Add("brake", Brake(sync.Brake));
+        if (sync.NumericIds)
+            node.Add("numeric-ids", "true");
         if (sync.Locking)
             node.Add("locking", "true");
         foreach (var (key, value) in role.Resources[0].Properties)

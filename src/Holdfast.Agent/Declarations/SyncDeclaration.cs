@@ -129,6 +129,7 @@ internal static class SyncDeclaration
             KeepSize = fields.TakeParsed<long?>("keep-size", null, ParseSize),
             Brake = ReadBrake(fields, reading),
             Locking = fields.TakeBoolean("locking", false),
+            NumericIds = fields.TakeBoolean("numeric-ids", false),
         };
         spec = spec with { KeepVersions = fields.TakeDuration("keep-versions", spec.KeepVersions) };
         if (spec.KeepVersions < TimeSpan.FromDays(1) || spec.KeepVersions > MaxKeepVersions)

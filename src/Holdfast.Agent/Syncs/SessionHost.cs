@@ -109,7 +109,8 @@ internal sealed class SessionHost(SyncContext node, string id) : WorkerHost(node
                 sync.View.SettingsOf(Node.Name).Bandwidth
             ),
             stored?.Report.Held,
-            stored?.Decision
+            stored?.Decision,
+            sync.View.Settings?.Format < SyncSpec.NamesFormat
         );
     }
 

@@ -103,7 +103,7 @@ public sealed record SyncFailureInfo(
 /// <param name="Message">One sentence that says what would happen, and where.</param>
 /// <param name="Source">The endpoint that the changes come from.</param>
 /// <param name="Paths">Some of the affected paths.</param>
-/// <param name="CanReject">False for a replaced root, which must be mounted again or confirmed.</param>
+/// <param name="CanReject">False for a replaced root, and for a change of owners.</param>
 public sealed record HeldChange(
     string Id,
     string Message,
@@ -115,11 +115,15 @@ public sealed record HeldChange(
     bool CanReject = true
 )
 {
+    /// <summary>Gets how to keep owners and top folders as they are, instead of confirming.</summary>
+    [Upgrades.SinceFormat(SyncSpec.NamesFormat)]
+    public string? Alternative { get; init; }
+
     /// <summary>How to end the hold, without a final period.</summary>
     public string NextStep(string sync) =>
-        CanReject
-            ? $"Run 'holdfast sync confirm {sync}' or 'holdfast sync reject {sync}'"
-            : $"Mount the right disk or correct the path, or run 'holdfast sync confirm {sync}'";
+        CanReject ? $"Run 'holdfast sync confirm {sync}' or 'holdfast sync reject {sync}'"
+        : Alternative is not null ? $"{Alternative} Otherwise run 'holdfast sync confirm {sync}'"
+        : $"Mount the right disk or correct the path, or run 'holdfast sync confirm {sync}'";
 }
 
 /// <summary>An administrator's answer to the <see cref="HeldChange"/> with this ID.</summary>

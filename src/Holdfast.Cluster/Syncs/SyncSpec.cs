@@ -20,6 +20,9 @@ public sealed record SyncSpec
 
     public const int MaxEndpoints = 16;
 
+    /// <summary>The record format from which every endpoint can look up accounts.</summary>
+    public const int NamesFormat = 6;
+
     /// <summary>The limit for a cluster. One node may run all sessions, and each takes one port.</summary>
     public const int MaxSyncs = 64;
 
@@ -53,11 +56,16 @@ public sealed record SyncSpec
 
     public bool Locking { get; init; }
 
+    /// <summary>Gets whether owners and ACLs are copied as numbers, instead of by name.</summary>
+    [Upgrades.SinceFormat(NamesFormat)]
+    public bool NumericIds { get; init; }
+
     public bool Equals(SyncSpec? other) =>
         other is not null
         && (Mode, IsMonitor, User, KeepVersions, KeepSize, Brake, Locking)
             == (other.Mode, other.IsMonitor, other.User, other.KeepVersions, other.KeepSize, other.Brake, other.Locking)
         && Endpoints.SequenceEqual(other.Endpoints)
+        && NumericIds == other.NumericIds
         && Exclude.SequenceEqual(other.Exclude);
 
     public override int GetHashCode() => HashCode.Combine(Mode, Endpoints.Length, IsMonitor);

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Threading.Channels;
+using Holdfast.Linux.Accounts;
 using Holdfast.Sync.Deltas;
 using Holdfast.Sync.Index;
 using Holdfast.Sync.Locking;
@@ -27,6 +28,16 @@ public sealed partial class LocalEndpoint : ISyncEndpoint
                 },
             cancellationToken
         );
+
+    public Task<IReadOnlyList<SyncAccount>> FindAccountsAsync(
+        IReadOnlyList<SyncAccount> questions,
+        CancellationToken cancellationToken
+    ) => RunUnopenedAsync<IReadOnlyList<SyncAccount>>(() => [.. Limited(questions).Select(Answer)], cancellationToken);
+
+    public Task RestrictRootAsync(EntryMetadata access, CancellationToken cancellationToken) =>
+        Request is { Writable: true, DryRun: false }
+            ? RunAsync(replica => replica.Root.Restrict(access), cancellationToken)
+            : throw EndpointErrors.ReadOnly(Opened.Replica.Root.Name);
 
     public Task<IndexState> RefreshAsync(IReadOnlyList<SyncPath>? paths, CancellationToken cancellationToken) =>
         RunAsync((replica, token) => replica.Refresh(paths, token), cancellationToken);
@@ -210,6 +221,17 @@ public sealed partial class LocalEndpoint : ISyncEndpoint
             },
             cancellationToken
         );
+
+    private static SyncAccount Answer(SyncAccount asked) =>
+        asked switch
+        {
+            { Name: { } name } => asked with
+            {
+                Id = asked.IsGroup ? Account.IdOfGroup(name) : Account.Find(name)?.UserId,
+            },
+            { Id: { } id } => asked with { Name = asked.IsGroup ? Account.NameOfGroup(id) : Account.NameOfUser(id) },
+            _ => throw SyncErrors.InvalidData("an account has neither a name nor an ID"),
+        };
 
     private static IReadOnlyList<T> Limited<T>(IReadOnlyList<T> items) =>
         items.Count <= ISyncEndpoint.MaxBatch ? items : throw SyncErrors.InvalidData("a batch has too many items");

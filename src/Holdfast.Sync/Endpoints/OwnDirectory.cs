@@ -24,6 +24,8 @@ internal static class OwnDirectory
                 RequireOwner(directory);
             if (VolumeStat.Of(directory).IsNative ? IsOwn(directory) : created)
                 MakePrivate(directory);
+            if (VolumeStat.Of(directory).IsSmb)
+                WindowsMetadataApplier.MakePrivate(directory);
             if (created)
                 FileSync.Flush(parent);
             if (created && names[0] == Top && VolumeStat.Of(directory).IsSmb)

@@ -2,6 +2,7 @@ using Holdfast.Linux.Native;
 using Holdfast.Protection.Patterns;
 using Holdfast.Protection.Scanning;
 using Holdfast.Sync.Model;
+using Holdfast.Sync.Permissions;
 using Holdfast.Sync.Scanning;
 using Holdfast.Vault.Trees;
 
@@ -85,6 +86,21 @@ internal sealed class TreeRoot : IDisposable
             return null;
         var location = new Location(parent, path.Name);
         return location.TryStat()?.Kind == EntryKind.File ? location.OpenToRead() : null;
+    }
+
+    /// <summary>Sets its owner, mode and access ACL, as far as the account and the file system allow.</summary>
+    public void Restrict(EntryMetadata access)
+    {
+        var self = new Location(Directory, "."u8);
+        var current = MetadataReader.Read(self, self.Stat());
+        var wanted = current with
+        {
+            Mode = access.Mode | MetadataApplier.OwnerAccess,
+            Uid = access.Uid,
+            Gid = access.Gid,
+        };
+        wanted = wanted.With(PosixAcl.AccessName, access.Find(PosixAcl.AccessName));
+        MetadataApplier.Apply(self, Stat.Identity.Inode, wanted, narrowsLostGroup: true);
     }
 
     /// <summary>A number that hard links share, and that files on other file systems in the tree do not.</summary>

@@ -43,6 +43,13 @@ internal static unsafe class WindowsMetadataApplier
     public static SyncProblem? KeepAcl(Descriptor replaced, Descriptor file) =>
         ReadAcl(replaced) is { } acl ? SetAcl(file, acl) : null;
 
+    /// <summary>Closes a directory to all but its owner, if the mount's account may change its ACL.</summary>
+    public static void MakePrivate(Descriptor directory)
+    {
+        if (ReadAcl(directory) is { Owner.Length: > 0 } acl && !acl.HasSameList(acl.ForOwnerOnly()))
+            _ = Set(directory, AclWithoutOwner, acl.ForOwnerOnly().Encode(toSet: true));
+    }
+
     public static void Hide(Descriptor directory) => _ = SetFlags(directory, Hidden);
 
     /// <summary>A server refuses to remove a directory that has the read-only attribute, as Explorer's custom ones do.</summary>

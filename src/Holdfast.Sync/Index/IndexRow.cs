@@ -1,3 +1,4 @@
+using Holdfast.Sync.Accounts;
 using Holdfast.Sync.Model;
 using Holdfast.Sync.Permissions;
 using Holdfast.Sync.Scanning;
@@ -37,8 +38,11 @@ internal sealed record IndexRow(SyncEntry Entry)
     public bool HasUnstoredAcl =>
         Observed is { } observed
         && Entry.Metadata.Attributes.Any(attribute =>
-            (MetadataReader.IsAcl(attribute) || MetadataReader.IsForeignAcl(attribute.Name))
-            && observed.Find(attribute.Name) is null
+            (
+                MetadataReader.IsAcl(attribute)
+                || MetadataReader.IsForeignAcl(attribute.Name)
+                || attribute.Name == Substitute.AttributeName
+            ) && observed.Find(attribute.Name) is null
         );
 
     public EntryKind Kind => Unknown is null ? Entry.Kind : EntryKind.Unknown;

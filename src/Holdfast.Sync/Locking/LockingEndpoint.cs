@@ -98,6 +98,14 @@ internal sealed class LockingEndpoint(string name, ISyncEndpoint inner, Func<Can
     public Task WriteCursorAsync(string peer, ReadOnlyMemory<byte> cursor, CancellationToken cancellationToken) =>
         inner.WriteCursorAsync(peer, cursor, cancellationToken);
 
+    public Task<IReadOnlyList<SyncAccount>> FindAccountsAsync(
+        IReadOnlyList<SyncAccount> questions,
+        CancellationToken cancellationToken
+    ) => inner.FindAccountsAsync(questions, cancellationToken);
+
+    public Task RestrictRootAsync(EntryMetadata access, CancellationToken cancellationToken) =>
+        inner.RestrictRootAsync(access, cancellationToken);
+
     public Task ResetIndexAsync(CancellationToken cancellationToken) => inner.ResetIndexAsync(cancellationToken);
 
     public IAsyncEnumerable<VersionPage> ListVersionsAsync(VersionQuery query, CancellationToken cancellationToken) =>

@@ -4,8 +4,11 @@ namespace Holdfast.Sync.Model;
 public sealed record EndpointDescription
 {
     /// <summary>Gets which optional settings the endpoint's program understands.</summary>
-    /// <value>0 for release c1d8ed89. Revision 1 can stay on one file system and limit the size of kept versions.</value>
-    public int Revision { get; init; } = 1;
+    /// <value>
+    /// Revision 1 can stay on one file system and limit the size of kept versions. Revision 2 can look up accounts and
+    /// restrict its root.
+    /// </value>
+    public int Revision { get; init; } = 2;
 
     public required string HostName { get; init; }
 

@@ -22,6 +22,15 @@ public interface ISyncEndpoint : IAsyncDisposable
     /// <summary>Describes the root, which may be missing. Writes nothing and needs no <see cref="OpenAsync"/>.</summary>
     Task<EndpointDescription> DescribeAsync(CancellationToken cancellationToken);
 
+    /// <summary>Looks up the machine's accounts. Needs revision 2, and no <see cref="OpenAsync"/>.</summary>
+    Task<IReadOnlyList<SyncAccount>> FindAccountsAsync(
+        IReadOnlyList<SyncAccount> questions,
+        CancellationToken cancellationToken
+    );
+
+    /// <summary>Gives the root an owner, a mode and an access ACL. Needs revision 2.</summary>
+    Task RestrictRootAsync(EntryMetadata access, CancellationToken cancellationToken);
+
     /// <summary>Opens or creates the index, once per connection. Does not wait for a scan.</summary>
     Task<ReplicaInfo> OpenAsync(OpenRequest request, CancellationToken cancellationToken);
 

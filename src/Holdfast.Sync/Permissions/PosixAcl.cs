@@ -89,6 +89,27 @@ internal sealed record PosixAcl(int Owner, int Group, int Other)
             };
     }
 
+    /// <summary>The named users and groups of an ACL.</summary>
+    public static IEnumerable<(bool IsGroup, uint Id)> AccountsOf(byte[] value) =>
+        from entry in Read(value)
+        where entry.Tag is Tag.User or Tag.Group
+        select (entry.Tag == Tag.Group, entry.Id);
+
+    /// <summary>The same ACL with other IDs for its named users and groups.</summary>
+    public static byte[] Renumber(byte[] value, Func<bool, uint, uint> map) =>
+        Write([
+            .. Read(value)
+                .Select(entry =>
+                    entry.Tag is Tag.User or Tag.Group
+                        ? entry with
+                        {
+                            Id = map(entry.Tag == Tag.Group, entry.Id),
+                        }
+                        : entry
+                )
+                .OrderBy(entry => (entry.Tag, entry.Id)),
+        ]);
+
     public byte[] Encode() =>
         Write([
             new(Tag.Owner, Owner),

@@ -45,6 +45,16 @@ internal sealed record WindowsAcl(ushort Control, byte[] Owner, byte[] Group, by
         return new((ushort)control, owner, group, dacl);
     }
 
+    /// <summary>The same owner, with a list that inherits nothing and admits only the owner, also beneath.</summary>
+    public WindowsAcl ForOwnerOnly()
+    {
+        const byte ToChildren = 0x3;
+        byte[] fullControl = [0xFF, 0x01, 0x1F, 0x00];
+        byte[] entry = [0, ToChildren, (byte)(8 + Owner.Length), 0, .. fullControl, .. Owner];
+        byte[] list = [2, 0, (byte)(ListHeaderLength + entry.Length), 0, 1, 0, 0, 0, .. entry];
+        return this with { Control = DaclPresent | Protected, Dacl = list };
+    }
+
     public bool HasSameList(WindowsAcl other) =>
         (Control & Protected) == (other.Control & Protected) && Dacl.AsSpan().SequenceEqual(other.Dacl);
 

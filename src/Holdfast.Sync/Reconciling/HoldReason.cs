@@ -15,4 +15,7 @@ public enum HoldReason
 
     /// <summary>Files return to earlier versions, as after a restore at one endpoint.</summary>
     Rollback,
+
+    /// <summary>Owners or a top folder would change, because the sync now goes by other rules.</summary>
+    AccessChange,
 }

@@ -58,6 +58,12 @@ internal sealed partial class EndpointService(ConnectionOptions options) : Wire.
     public override Task<Wire.Description> Describe(Wire.Empty request, ServerCallContext context) =>
         CallAsync(context, async token => Encode(await Target.DescribeAsync(token)));
 
+    public override Task<Wire.Accounts> FindAccounts(Wire.Accounts request, ServerCallContext context) =>
+        CallAsync(context, async token => Encode(await Target.FindAccountsAsync(Decode(request), token)));
+
+    public override Task<Wire.Empty> RestrictRoot(Wire.RootMetadata request, ServerCallContext context) =>
+        RunAsync(context, token => Target.RestrictRootAsync(Decode(request)!, token));
+
     public override Task<Wire.Replica> Open(Wire.Opening request, ServerCallContext context) =>
         CallAsync(context, async token =>
         {

@@ -26,6 +26,25 @@ public sealed partial class RemoteEndpoint : ISyncEndpoint
     public async Task<EndpointDescription> DescribeAsync(CancellationToken cancellationToken) =>
         Decode(await _connection.CallAsync(call => Client.DescribeAsync(new(), call), cancellationToken));
 
+    public async Task<IReadOnlyList<SyncAccount>> FindAccountsAsync(
+        IReadOnlyList<SyncAccount> questions,
+        CancellationToken cancellationToken
+    ) =>
+        OnePerRequest<SyncAccount>(
+            [
+                .. Decode(
+                    await _connection.CallAsync(
+                        call => Client.FindAccountsAsync(Encode(questions), call),
+                        cancellationToken
+                    )
+                ),
+            ],
+            questions.Count
+        );
+
+    public Task RestrictRootAsync(EntryMetadata access, CancellationToken cancellationToken) =>
+        _connection.CallAsync(call => Client.RestrictRootAsync(Encode(access), call), cancellationToken);
+
     public async Task<ReplicaInfo> OpenAsync(OpenRequest request, CancellationToken cancellationToken) =>
         Decode(await _connection.CallAsync(call => Client.OpenAsync(Encode(request), call), cancellationToken));
 

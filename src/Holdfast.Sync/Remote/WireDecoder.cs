@@ -27,6 +27,13 @@ internal static class WireDecoder
 
     public static FileQuery[] Decode(Wire.Queries queries) => List(queries.Items, Decode);
 
+    public static SyncAccount[] Decode(Wire.Accounts accounts) =>
+        List(accounts.Items, one => new SyncAccount(
+            one.IsGroup,
+            one.HasId ? one.Id : null,
+            one.HasName ? Name(one.Name) : null
+        ));
+
     public static VersionPage Decode(Wire.Versions versions) =>
         new(List(versions.Items, Decode), List(versions.Problems, problem => Decode(problem)!));
 
@@ -127,7 +134,7 @@ internal static class WireDecoder
         };
     }
 
-    private static EntryMetadata? Decode(Wire.RootMetadata? root)
+    public static EntryMetadata? Decode(Wire.RootMetadata? root)
     {
         if (root is null)
             return null;

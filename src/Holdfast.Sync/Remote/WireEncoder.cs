@@ -160,10 +160,24 @@ internal static class WireEncoder
             Change = (int)version.Change,
         };
 
+    public static Wire.Accounts Encode(IReadOnlyList<SyncAccount> accounts) =>
+        new() { Items = { accounts.Select(Encode) } };
+
+    private static Wire.Account Encode(SyncAccount account)
+    {
+        var wire = new Wire.Account { IsGroup = account.IsGroup };
+        if (account.Id is { } id)
+            wire.Id = id;
+        if (account.Name is { } name)
+            wire.Name = name;
+        return wire;
+    }
+
     private static Wire.Xattr Encode(ExtendedAttribute attribute) =>
         new() { Name = EncodeText(attribute.Name), Value = Encode(attribute.Value.AsMemory()) };
 
-    private static Wire.RootMetadata? Encode(EntryMetadata? root) =>
+    [return: NotNullIfNotNull(nameof(root))]
+    public static Wire.RootMetadata? Encode(EntryMetadata? root) =>
         root is null
             ? null
             : new()

@@ -70,6 +70,14 @@ public sealed class FileSource(ISyncEndpoint directory, IReadOnlyList<SyncPath> 
     public Task WriteCursorAsync(string peer, ReadOnlyMemory<byte> cursor, CancellationToken cancellationToken) =>
         directory.WriteCursorAsync(peer, cursor, cancellationToken);
 
+    public Task<IReadOnlyList<SyncAccount>> FindAccountsAsync(
+        IReadOnlyList<SyncAccount> questions,
+        CancellationToken cancellationToken
+    ) => directory.FindAccountsAsync(questions, cancellationToken);
+
+    public Task RestrictRootAsync(EntryMetadata access, CancellationToken cancellationToken) =>
+        directory.RestrictRootAsync(access, cancellationToken);
+
     public Task ResetIndexAsync(CancellationToken cancellationToken) => directory.ResetIndexAsync(cancellationToken);
 
     public Task<IReadOnlyList<ReadOnlyMemory<byte>>> SignAsync(

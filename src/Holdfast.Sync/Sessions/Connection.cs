@@ -1,3 +1,4 @@
+using Holdfast.Sync.Accounts;
 using Holdfast.Sync.Model;
 
 namespace Holdfast.Sync.Sessions;
@@ -6,7 +7,7 @@ namespace Holdfast.Sync.Sessions;
 internal sealed class Connection(
     SessionContext context,
     EndpointSlot slot,
-    ISyncEndpoint endpoint,
+    MappedEndpoint endpoint,
     EndpointDescription description,
     CancellationToken sessionToken
 ) : IDisposable
@@ -25,9 +26,12 @@ internal sealed class Connection(
 
     public string Name => slot.Name;
 
-    public ISyncEndpoint Endpoint => endpoint;
+    public MappedEndpoint Endpoint => endpoint;
 
     public EndpointDescription Description => description;
+
+    /// <summary>Gets or sets the root's access in the session's numbers; null if the root was missing.</summary>
+    public EntryMetadata? Root { get; set; }
 
     public ReplicaInfo Info => _info ?? throw new InvalidOperationException("The connection is not open.");
 

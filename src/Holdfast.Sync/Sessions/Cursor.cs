@@ -35,6 +35,9 @@ internal sealed record Cursor(
     /// <summary>Gets whether a one-way sync has passed over rejected changes, which a full comparison finds.</summary>
     public bool SkipsRejected { get; init; }
 
+    /// <summary>Gets the rules under which the endpoints were last compared.</summary>
+    public AccessRules Access { get; init; }
+
     /// <summary>Returns null for anything unreadable, which only costs a full comparison.</summary>
     public static Cursor? Decode(ReadOnlyMemory<byte> bytes)
     {
@@ -78,6 +81,7 @@ internal sealed record Cursor(
                     PeerLosses = cursor.PeerLosses with { Reverted = reader.ReadUInt32() },
                     PeerPlace = reader.ReadUInt64(),
                     SkipsRejected = reader.ReadBoolean(),
+                    Access = (AccessRules)Math.Max(0, reader.BaseStream.ReadByte()), // Release ceb5af3c wrote none.
                 };
         }
         catch (Exception exception) when (exception is IOException or FormatException)
@@ -112,6 +116,7 @@ internal sealed record Cursor(
         writer.Write(uint.CreateSaturating(PeerLosses.Reverted));
         writer.Write(PeerPlace);
         writer.Write(SkipsRejected);
+        writer.Write((byte)Access);
         return stream.ToArray();
     }
 

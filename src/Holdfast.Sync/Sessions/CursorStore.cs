@@ -47,6 +47,7 @@ internal sealed class CursorStore
         if (
             Matching(Side.Left) is { } left
             && left.Settings == _settings
+            && left.Access == Access
             && Matching(Side.Right) is not null
             && RolledBack is null
         )
@@ -69,6 +70,15 @@ internal sealed class CursorStore
 
     /// <summary>Gets whether neither index remembers the other.</summary>
     public bool AreStrangers => Matching(Side.Left) is null && Matching(Side.Right) is null;
+
+    /// <summary>Gets the rules of the last run; null for strangers.</summary>
+    public AccessRules? FormerAccess => (Matching(Side.Left) ?? Matching(Side.Right))?.Access;
+
+    /// <summary>Gets the rules of this link. An endpoint of an older build lowers them.</summary>
+    public AccessRules Access =>
+        _ends.Left.Description.Revision < 2 || _ends.Right.Description.Revision < 2
+            ? AccessRules.Unchecked
+            : _context.Options.Access;
 
     public Pair<RootChange> Roots => new(ChangeOf(Side.Left), ChangeOf(Side.Right));
 
@@ -147,6 +157,7 @@ internal sealed class CursorStore
                 PeerLosses = losses[side.Other()],
                 PeerPlace = PlaceOf(peer),
                 SkipsRejected = skipsRejected,
+                Access = Access,
             };
             return own.Endpoint.WriteCursorAsync(KeyOf(_context, peer), cursor.Encode(), cancellationToken);
         }

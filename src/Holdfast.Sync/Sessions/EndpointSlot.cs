@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Runtime.ExceptionServices;
+using Holdfast.Sync.Accounts;
 using Holdfast.Sync.Model;
 
 namespace Holdfast.Sync.Sessions;
@@ -58,7 +59,15 @@ internal sealed class EndpointSlot(SessionContext context, SessionEndpoint endpo
             {
                 await using var connected = await endpoint.ConnectAsync(cancellationToken);
                 var description = await connected.DescribeAsync(cancellationToken);
-                using var connection = new Connection(context, this, connected, description, cancellationToken);
+                var mapped = new MappedEndpoint(
+                    connected,
+                    description,
+                    context.Accounts,
+                    index > 0,
+                    WarnOfMissing,
+                    context.Options.Time
+                );
+                using var connection = new Connection(context, this, mapped, description, cancellationToken);
                 validate(connection);
                 (_current, Description) = (connection, description);
                 context.Changed.Set();
@@ -94,4 +103,7 @@ internal sealed class EndpointSlot(SessionContext context, SessionEndpoint endpo
         if (_hasGivenUp)
             ExceptionDispatchInfo.Throw(_failure!);
     }
+
+    private void WarnOfMissing(SyncAccount account) =>
+        context.Log.Warn(Name, SyncPath.Root, SessionProblems.AccountMissing(account));
 }

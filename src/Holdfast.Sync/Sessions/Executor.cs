@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using Holdfast.Sync.Endpoints;
 using Holdfast.Sync.Model;
 using Holdfast.Sync.Reconciling;
 
@@ -182,8 +181,7 @@ internal sealed class Executor(
         var signatures = await target.CallAsync(target.Endpoint.SignAsync, signed, tasks.Token);
         await context.ThrottleAsync(signatures.Sum(signature => (long)signature.Length), tasks.Token);
         var byPath = signed.Select(entry => entry.Path).Zip(signatures).ToDictionary();
-        var isLocal =
-            (source.Endpoint, target.Endpoint, context.BandwidthLimit) is (LocalEndpoint, LocalEndpoint, null);
+        var isLocal = source.Endpoint.IsLocal && target.Endpoint.IsLocal && context.BandwidthLimit is null;
         return writes.ConvertAll(step => new ContentRequest(
             step.Incoming.Reference,
             byPath.GetValueOrDefault(step.Path),

@@ -95,7 +95,7 @@ internal sealed class HoldRegistry(SessionContext context)
             var matches = _holds.Where(held => held.Value.Hold.Id == id).ToList();
             if (matches.Count == 0)
                 return false;
-            if (!confirm && matches[0].Value.Hold.Reason == HoldReason.ReplacedRoot)
+            if (!confirm && matches[0].Value.Hold.Reason is HoldReason.ReplacedRoot or HoldReason.AccessChange)
                 return false;
 
             var (hold, changes, _) = matches[0].Value;

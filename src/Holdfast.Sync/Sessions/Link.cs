@@ -30,6 +30,7 @@ internal sealed class Link : IDisposable
     private readonly Outcomes _outcomes;
     private readonly Executor _executor;
     private readonly BrakeCheck _brake;
+    private readonly AccessCheck _access;
     private readonly DeletionDelay _deletions;
 
     private Pair<long> _position;
@@ -53,6 +54,7 @@ internal sealed class Link : IDisposable
         _outcomes = new(context, route, _pending);
         _executor = new(context, route, ends, _pending, _outcomes, tasks);
         _brake = new(context, route, ends, cursors, _pending);
+        _access = new(context, route, ends, cursors);
         _deletions = new(context);
     }
 
@@ -68,8 +70,10 @@ internal sealed class Link : IDisposable
 
     public async Task<List<PlanItem>> PreviewAsync()
     {
+        var isHeld = await _access.HoldsAsync(_context.Holds.Generation, _tasks.Token);
         var plan = await PlanAllAsync();
-        await _brake.HoldsAsync(plan, _context.Holds.Generation, _tasks.Token);
+        if (!isHeld)
+            await _brake.HoldsAsync(plan, _context.Holds.Generation, _tasks.Token);
         return plan;
     }
 
@@ -141,8 +145,8 @@ internal sealed class Link : IDisposable
     private async Task<List<PlanItem>> PlanAsync(Pair<long> sequences, HashSet<SyncPath> paths)
     {
         var plan = await new Planner(_context, _ends, _pending).PlanAsync(_position, sequences, paths, _tasks.Token);
-        if (_isFirstContact)
-            FirstContact.Warn(_context, _ends, plan);
+        if (_isFirstContact && plan.Count(item => item.KeepsBoth) is > 0 and var conflicts)
+            _context.Log.Warn(_ends.Right.Name, SyncPath.Root, SessionProblems.NoHistory(conflicts));
         _isFirstContact = false;
         return plan;
     }
@@ -171,6 +175,12 @@ internal sealed class Link : IDisposable
             _context.Holds.Generation,
             _outcomes.Applied
         );
+        if (await _access.HoldsAsync(generation, _tasks.Token))
+        {
+            _held = (sequences, generation, _context.Now + _context.LongestRetryDelay);
+            return;
+        }
+
         var isRetry = _retryDue <= start;
         var paths = _pending.TakeNext();
         paths.UnionWith(_deletions.Paths);

@@ -59,7 +59,7 @@ internal sealed class PathComparer(SyncOptions options, Pair<Connection> ends)
             directories is null
                 ? null
                 : path.Ancestors().Select(directories.GetValueOrDefault).FirstOrDefault(found => found is not null)
-                    ?? ends.Right.Description.RootMetadata;
+                    ?? ends.Right.Root;
 
         Task FillAsync(
             Func<Side, int, bool> isNeeded,

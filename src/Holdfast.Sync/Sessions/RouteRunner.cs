@@ -74,6 +74,10 @@ internal sealed class RouteRunner(SessionContext context, Route route)
         CancellationToken cancellationToken
     )
     {
+        AccessCheck.RequireSupport(context, ends);
+        foreach (var end in (Connection[])[ends.Left, ends.Right])
+            end.Root ??= await end.Endpoint.ReadRootAsync(end.Description, cancellationToken);
+
         // One after the other, so that a mistyped source does not create the destination.
         await ends.Left.OpenAsync(RequestFor(Side.Left, ends), cancellationToken);
         await ends.Right.OpenAsync(RequestFor(Side.Right, ends), cancellationToken);
@@ -132,7 +136,7 @@ internal sealed class RouteRunner(SessionContext context, Route route)
     private OpenRequest RequestFor(Side side, Pair<Connection> ends)
     {
         var options = context.Options;
-        var root = ends[side].Description.Exists ? null : ends.Left.Description.RootMetadata;
+        var root = ends[side].Description.Exists ? null : ends.Left.Root;
         if (root is not null && options.Transfer is { } transfer)
             root = transfer.Access.Apply(root, EntryKind.Directory, current: null, parent: null);
         return new()

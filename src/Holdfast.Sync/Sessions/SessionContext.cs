@@ -1,3 +1,4 @@
+using Holdfast.Sync.Accounts;
 using Holdfast.Sync.Model;
 using Holdfast.Vault.Backends;
 
@@ -24,6 +25,7 @@ internal sealed class SessionContext
         Changed = new(options.Time);
         Log = new(options);
         Holds = new(this);
+        Accounts = new(options.Transfer?.Access) { UsesNumbers = options.Access != AccessRules.Names };
         BandwidthLimit = options.BandwidthLimit;
     }
 
@@ -37,6 +39,8 @@ internal sealed class SessionContext
     public ActivityLog Log { get; }
 
     public HoldRegistry Holds { get; }
+
+    public AccountTable Accounts { get; }
 
     /// <summary>Gets the monotonic time since the session was created.</summary>
     public TimeSpan Now => Options.Time.GetElapsedTime(_start);

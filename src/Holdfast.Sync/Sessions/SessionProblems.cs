@@ -109,7 +109,23 @@ internal static class SessionProblems
         new(
             "sync.root-permissions",
             $"The top folder has {Describe(own)} and is more open than {peer}, which has {Describe(other)}. "
-                + "Its permissions are not synced. Restrict it if the files are private."
+                + "This run cannot restrict it. Do so yourself if the files are private."
+        );
+
+    public static SyncProblem RootRestricted(EntryMetadata now, string peer) =>
+        new("sync.root-restricted", $"The top folder was more open than {peer}, and now has {Describe(now)}.");
+
+    public static SyncProblem AccountMissing(SyncAccount account) =>
+        new(
+            "sync.account-missing",
+            (
+                account.Name is null
+                    ? $"The {account} has no name at the source, but is an account here"
+                    : $"The {account} does not exist here"
+            )
+                + ", so its files are open only to root, or to an owner who exists. "
+                + (account.Name is null ? "Use numeric IDs" : "Create the account, or use numeric IDs")
+                + ", and sync again."
         );
 
     private static string Describe(EntryMetadata metadata) =>

@@ -37,6 +37,12 @@ public sealed record SyncHold
     /// <summary>Gets whether it is held only because more of the same changes were rejected.</summary>
     public bool FollowsRejection { get; init; }
 
+    /// <summary>Gets how many entries would get another owner or ACL, because accounts now go by name.</summary>
+    public long OwnerChanges { get; init; }
+
+    /// <summary>Gets whether the destination's top folder would be restricted.</summary>
+    public bool RestrictsRoot { get; init; }
+
     /// <summary>Gets how many files the destination has.</summary>
     public required long Files { get; init; }
 
@@ -49,6 +55,19 @@ public sealed record SyncHold
     public string Message =>
         Reason switch
         {
+            HoldReason.AccessChange => (
+                (
+                    OwnerChanges > 0
+                        ? $"Accounts have other IDs in {Source} than in {Destination}. The sync now copies owners by "
+                            + $"name, which changes the owner or ACL of {Plural.Of(OwnerChanges, "file")}. "
+                        : ""
+                )
+                + (
+                    RestrictsRoot
+                        ? $"The sync would restrict the top folder of {Destination} like that of {Source}."
+                        : ""
+                )
+            ).TrimEnd(),
             HoldReason.EmptySource =>
                 $"{Source} is empty, so the sync would delete {Deletions} of {Plural.Of(Files, "file")} in {Destination}.",
             HoldReason.ReplacedRoot => $"{Source} is not the folder that was last synced with {Destination}; "
@@ -69,6 +88,17 @@ public sealed record SyncHold
             _ =>
                 $"The sync would overwrite {Overwrites} and delete {Deletions} of {Plural.Of(Files, "file")} in {Destination}."
                     + History,
+        };
+
+    /// <summary>What keeps things as they are, instead of a confirmation; null unless access would change.</summary>
+    /// <param name="numericIds">How this interface asks for numeric IDs.</param>
+    public string? Alternative(string numericIds) =>
+        (OwnerChanges > 0, RestrictsRoot) switch
+        {
+            (true, false) => $"To keep the numbers, {numericIds}.",
+            (false, true) => $"To keep the folder open, open the top folder of {Source} as well.",
+            (true, true) => $"To change neither, {numericIds}, and open the top folder of {Source} as well.",
+            _ => null,
         };
 
     private string ReplacedRootLosses =>

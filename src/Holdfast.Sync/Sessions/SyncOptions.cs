@@ -42,6 +42,11 @@ public sealed record SyncOptions
 
     public BrakeOptions Brake { get; init; } = new();
 
+    public AccessRules Access { get; init; } = AccessRules.Names;
+
+    /// <summary>Gets whether owners and top folders may change without a hold, when the access rules change.</summary>
+    public bool AcceptsAccessChange { get; init; }
+
     /// <summary>Gets the longest pause between connection attempts. The default is 1 second.</summary>
     public TimeSpan MaxReconnectDelay { get; init; } = TimeSpan.FromSeconds(1);
 

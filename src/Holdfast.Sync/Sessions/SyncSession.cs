@@ -112,7 +112,7 @@ public sealed class SyncSession
 
     /// <summary>
     /// Refuses the changes of a held plan. A multi-way sync restores the files where they were lost; a one-way sync
-    /// leaves them at the destination. Returns false if no plan has that ID, or if a root was replaced.
+    /// leaves them at the destination. Returns false if no plan has that ID, or if it cannot be rejected.
     /// </summary>
     public bool Reject(string holdId) => _context.Holds.Decide(holdId, confirm: false);
 

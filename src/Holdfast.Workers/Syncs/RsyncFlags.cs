@@ -31,7 +31,6 @@ internal sealed class RsyncFlags(Func<string, bool> isGiven)
         ("--acls", "ACLs are copied with the permissions." + Accepted, ["-A"]),
         ("--xattrs", "Extended attributes are always copied." + Accepted, ["-X"]),
         ("--partial", "Interrupted transfers always resume." + Accepted, []),
-        ("--numeric-ids", "Owners are always copied as numbers." + Accepted, []),
         (DeleteAfter, "The same as --delete.", []),
     ];
 

@@ -2,6 +2,7 @@ using Holdfast.Sync.Model;
 using Holdfast.Sync.Reconciling;
 using Holdfast.Sync.Remote;
 using Holdfast.Sync.Selecting;
+using Holdfast.Sync.Sessions;
 
 namespace Holdfast.Workers.Syncs;
 
@@ -48,4 +49,10 @@ internal sealed record SyncRunRequest
     public bool HumanReadable { get; init; }
 
     public bool AllowMassChange { get; init; }
+
+    public bool NumericIds { get; init; }
+
+    /// <summary>Gets how owners are matched. On one machine, names and numbers mean the same.</summary>
+    public AccessRules Access =>
+        NumericIds || (Source.Host is null && Destination.Host is null) ? AccessRules.Numbers : AccessRules.Names;
 }

@@ -114,7 +114,7 @@ internal sealed class SyncOutput(Invocation run, SyncRunRequest request)
                     + (
                         status.Hold is { Reason: HoldReason.Rollback } hold
                             ? $" Stop this watch first in either case. {SyncOutcomes.KeepNewerFiles(hold)}"
-                            : ""
+                            : $" {status.Hold?.Alternative("add --numeric-ids")}".TrimEnd()
                     ),
             _ => line.Reason!,
         };

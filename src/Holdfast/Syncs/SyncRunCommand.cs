@@ -54,6 +54,8 @@ internal static class SyncRunCommand
                 BandwidthLimit = request.BandwidthLimit,
                 Brake = request.Brake,
                 Transfer = request.Transfer,
+                Access = request.Access,
+                AcceptsAccessChange = request.AllowMassChange,
 
                 // Rapid logins fill the server's log and trip its rate limits.
                 MaxReconnectDelay = TimeSpan.FromSeconds(10),
@@ -112,6 +114,7 @@ internal static class SyncRunCommand
                             " In a script, raise --max-deletions and --max-percent instead.",
                         HoldReason.ReplacedRoot => " Otherwise mount the right disk, or correct the path.",
                         HoldReason.Rollback => $" {SyncOutcomes.KeepNewerFiles(held.Hold)}",
+                        HoldReason.AccessChange => $" {held.Hold.Alternative("add --numeric-ids")}",
                         _ => "",
                     }
             );

@@ -43,8 +43,13 @@ internal sealed class SyncRunOptions
     private readonly Option<bool> _verbose = Flag("--verbose", "List every change.", "-v");
     private readonly Option<bool> _allowMassChange = Flag(
         AllowMassChange,
-        "Confirm a mass deletion or overwrite, or an empty source. With --watch, only at the start."
+        "Confirm a mass deletion or overwrite, an empty source, or new owners. With --watch, only at the start."
     );
+    private readonly Option<bool> _numericIds = new("--numeric-ids")
+    {
+        Description = "Copy owners and ACLs as numbers. The default matches accounts by name.",
+        Arity = ArgumentArity.Zero,
+    };
     private readonly Option<string[]> _excludes = Arguments.Repeated(
         "--exclude",
         "Exclude paths that match a pattern: *.tmp, /cache, **/old. A leading ! includes them again. Beside an option of rsync, such as -a, its rules apply.",
@@ -114,6 +119,7 @@ internal sealed class SyncRunOptions
                     _stats,
                     _readable,
                     _allowMassChange,
+                    _numericIds,
                     _excludes,
                     _excludeFiles,
                     _excludesIgnoringCase,
@@ -183,6 +189,7 @@ internal sealed class SyncRunOptions
             ShowStatistics = run.Get(_stats),
             HumanReadable = run.Get(_readable),
             AllowMassChange = run.Get(_allowMassChange),
+            NumericIds = run.Get(_numericIds),
         };
     }
 

@@ -227,6 +227,7 @@ internal static class ConfigurationReference
         | `bandwidth` | Limit per second for the whole sync. A lower limit of the session's node applies instead. | unlimited |
         | `keep-versions` | How long overwritten and deleted files can be restored, from `1d` to `3650d`. Frequent versions of a file are [thinned](../design/sync.md#kept-versions). | `30d` |
         | `keep-size` | The most space that kept versions [may take](../guides/sync.md#undo-a-change) on each endpoint's file system. Needs record format 3. | a fifth of the file system |
+        | `numeric-ids` | Copy owners and ACLs as numbers, instead of [by name](../guides/sync.md#owners). | `false` |
         | `brake` | A map of [limits](#brake). `off` applies every change without confirmation, even if a source is empty. | on |
         | `locking` | [Locks files](../guides/sync-shares.md#lock-open-files) across endpoints. Needs a multi-way monitor and `user: root`. | `false` |
         | `schedule` | `monitor`, or a job's schedule. | `monitor` |

@@ -174,15 +174,18 @@ public sealed class TwoWayAccessTests : IDisposable
     [Theory]
     [InlineData("chmod 755 .")]
     [InlineData("chmod 700 .; setfacl -m g:77:rx .")]
-    public async Task A_top_folder_that_is_more_open_than_the_other_is_reported_once(string script)
+    public async Task A_top_folder_that_is_more_open_than_the_other_is_restricted_once(string script)
     {
         await A.ShellAsync("chmod 700 .; echo x > file");
         await B.ShellAsync(script);
 
         Assert.Equal(
-            ("b", "sync.root-permissions"),
+            ("b", "sync.root-restricted"),
             (await SyncAsync()).Failures.Select(one => (one.Endpoint, one.Code)).Single()
         );
+        Assert.Equal("700", await B.ShellAsync("stat -c %a .; getfacl -cs ."));
+
+        await B.ShellAsync(script);
         Assert.Empty((await SyncAsync()).Failures);
     }
 

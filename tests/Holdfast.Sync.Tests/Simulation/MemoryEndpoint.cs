@@ -174,6 +174,14 @@ internal sealed class MemoryEndpoint(MemoryTree tree, Random random) : ISyncEndp
     public Task WriteCursorAsync(string peer, ReadOnlyMemory<byte> cursor, CancellationToken cancellationToken) =>
         StepAsync(() => tree.Cursors[peer] = cursor.ToArray(), cancellationToken);
 
+    public Task<IReadOnlyList<SyncAccount>> FindAccountsAsync(
+        IReadOnlyList<SyncAccount> questions,
+        CancellationToken cancellationToken
+    ) => Task.FromResult(questions);
+
+    public Task RestrictRootAsync(EntryMetadata access, CancellationToken cancellationToken) =>
+        throw new NotSupportedException("A simulated root has no permissions.");
+
     public Task ResetIndexAsync(CancellationToken cancellationToken) =>
         throw new InvalidOperationException("A crash was mistaken for a rollback, which is never simulated.");
 

@@ -14,6 +14,11 @@ internal sealed class InterceptedEndpoint(ISyncEndpoint inner) : ISyncEndpoint
     /// <summary>Gets what answers a batch in place of the endpoint, unless it returns null.</summary>
     public Func<IReadOnlyList<OperationResult>?>? Answer { get; init; }
 
+    /// <summary>Gets the users of the endpoint's machine, each with a group of the same name and ID.</summary>
+    public IReadOnlyDictionary<string, uint>? Accounts { get; init; }
+
+    public Func<EndpointDescription, EndpointDescription> Describe { get; init; } = description => description;
+
     public Task<IndexState> RefreshAsync(IReadOnlyList<SyncPath>? paths, CancellationToken cancellationToken)
     {
         if (paths is null)
@@ -33,8 +38,8 @@ internal sealed class InterceptedEndpoint(ISyncEndpoint inner) : ISyncEndpoint
             : inner.ApplyAsync(operations, content, cancellationToken);
     }
 
-    public Task<EndpointDescription> DescribeAsync(CancellationToken cancellationToken) =>
-        inner.DescribeAsync(cancellationToken);
+    public async Task<EndpointDescription> DescribeAsync(CancellationToken cancellationToken) =>
+        Describe(await inner.DescribeAsync(cancellationToken));
 
     public Task<ReplicaInfo> OpenAsync(OpenRequest request, CancellationToken cancellationToken) =>
         inner.OpenAsync(request, cancellationToken);
@@ -78,6 +83,17 @@ internal sealed class InterceptedEndpoint(ISyncEndpoint inner) : ISyncEndpoint
     public Task WriteCursorAsync(string peer, ReadOnlyMemory<byte> cursor, CancellationToken cancellationToken) =>
         inner.WriteCursorAsync(peer, cursor, cancellationToken);
 
+    public Task<IReadOnlyList<SyncAccount>> FindAccountsAsync(
+        IReadOnlyList<SyncAccount> questions,
+        CancellationToken cancellationToken
+    ) =>
+        Accounts is null
+            ? inner.FindAccountsAsync(questions, cancellationToken)
+            : Task.FromResult<IReadOnlyList<SyncAccount>>([.. questions.Select(Find)]);
+
+    public Task RestrictRootAsync(EntryMetadata access, CancellationToken cancellationToken) =>
+        inner.RestrictRootAsync(access, cancellationToken);
+
     public Task ResetIndexAsync(CancellationToken cancellationToken) => inner.ResetIndexAsync(cancellationToken);
 
     public IAsyncEnumerable<VersionPage> ListVersionsAsync(VersionQuery query, CancellationToken cancellationToken) =>
@@ -89,4 +105,15 @@ internal sealed class InterceptedEndpoint(ISyncEndpoint inner) : ISyncEndpoint
     ) => inner.RestoreVersionsAsync(ids, cancellationToken);
 
     public ValueTask DisposeAsync() => inner.DisposeAsync();
+
+    private SyncAccount Find(SyncAccount asked) =>
+        asked.Name is { } name
+            ? asked with
+            {
+                Id = Accounts!.TryGetValue(name, out var id) ? id : null,
+            }
+            : asked with
+            {
+                Name = Accounts!.FirstOrDefault(account => account.Value == asked.Id).Key,
+            };
 }

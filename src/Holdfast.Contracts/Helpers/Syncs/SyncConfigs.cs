@@ -13,6 +13,7 @@ namespace Holdfast.Contracts.Helpers.Syncs;
 /// <param name="Peers">The endpoints, in the order of <paramref name="Spec"/>.</param>
 /// <param name="Held">What the brake held before, possibly on another node.</param>
 /// <param name="Decision">The answer to <paramref name="Held"/>. It stays until the worker releases that ID.</param>
+/// <param name="IsUpgrading">Whether an endpoint may run a build that knows accounts only by number.</param>
 public sealed record SessionConfig(
     string Sync,
     SyncSpec Spec,
@@ -21,7 +22,8 @@ public sealed record SessionConfig(
     IReadOnlyList<SessionPeer> Peers,
     long? BytesPerSecond = null,
     HeldChange? Held = null,
-    BrakeDecision? Decision = null
+    BrakeDecision? Decision = null,
+    bool IsUpgrading = false
 );
 
 /// <param name="Fingerprint">

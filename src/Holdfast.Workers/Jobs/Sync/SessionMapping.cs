@@ -37,6 +37,10 @@ internal static class SessionMapping
             Epoch = config.Epoch,
             CreateRoots = false, // A missing directory may be an unmounted disk.
             BandwidthLimit = config.BytesPerSecond,
+            Access =
+                config.IsUpgrading ? AccessRules.Unchecked
+                : config.Spec.NumericIds ? AccessRules.Numbers
+                : AccessRules.Names,
             Brake = new()
             {
                 Enabled = config.Spec.Brake.Enabled,
@@ -71,8 +75,11 @@ internal static class SessionMapping
                 hold.Overwrites,
                 [.. hold.Examples.Select(path => path.ToString())],
                 hold.Since,
-                CanReject: hold.Reason != HoldReason.ReplacedRoot
-            );
+                CanReject: hold.Reason is not (HoldReason.ReplacedRoot or HoldReason.AccessChange)
+            )
+            {
+                Alternative = hold.Alternative("set numeric-ids: true"),
+            };
 
     public static SyncConflictInfo InfoOf(SyncConflict conflict) =>
         new(conflict.Path.ToString(), conflict.ConflictCopy.ToString(), conflict.Endpoint, conflict.Time);

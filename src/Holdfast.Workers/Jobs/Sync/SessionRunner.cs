@@ -143,7 +143,7 @@ internal sealed class SessionRunner(AgentConnection agent, Action<string> log, T
     }
 
     private static bool IsSuperseded(SessionConfig running, SessionConfig latest) =>
-        latest.Epoch != running.Epoch || latest.Spec != running.Spec;
+        latest.Epoch != running.Epoch || latest.Spec != running.Spec || latest.IsUpgrading != running.IsUpgrading;
 
     private void Decide(SyncSession session, BrakeDecision decision)
     {

@@ -90,6 +90,12 @@ export function OptionFields(form: FormProps) {
             description="For endpoints without Run as."
             placeholder="nobody"
           />
+          <Switch
+            label="Numeric IDs"
+            description="Copies owners and ACLs by number instead of by name."
+            checked={isOn('numeric-ids', false)}
+            onChange={(event) => set(['numeric-ids'], event.currentTarget.checked ? 'true' : '')}
+          />
         </SimpleGrid>
       </Fieldset>
       <Fieldset legend="Safety">

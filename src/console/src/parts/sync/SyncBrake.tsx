@@ -24,7 +24,8 @@ export function SyncBrake({ sync, held }: { sync: SyncInfo; held: HeldChange }) 
       <Text fw={600}>{held.message}</Text>
       <Text size="sm">
         The brake stopped these changes from {held.source}. Check that endpoint before you decide.
-        {!held.canReject && ' This hold cannot be rejected: mount the right disk, correct the path, or confirm.'}
+        {!held.canReject &&
+          ` ${held.alternative ?? 'This hold cannot be rejected: mount the right disk, correct the path, or confirm.'}`}
       </Text>
       {held.paths.length > 0 && (
         <ul style={{ margin: 0, paddingLeft: 20, columnWidth: '18rem', columnGap: 32 }}>
