@@ -80,7 +80,7 @@ public sealed class OpenedImage : IAsyncDisposable
                 );
             foreach (var snapshot in snapshots)
                 image._disks.Add(await OpenDiskAsync(snapshot));
-            image._helper = UsesHostMount(request, snapshots.Count, warn)
+            image._helper = UsesHostMount(request, snapshots.Count)
                 ? await HostMounts.OpenAsync(
                     image._disks[0],
                     firstNames is [var only] ? only : null,
@@ -221,32 +221,24 @@ public sealed class OpenedImage : IAsyncDisposable
             "Run 'holdfast vault check'. If the vault is intact, the file system in the image is damaged."
         );
 
-    private static bool UsesHostMount(InsideRequest request, int disks, Action<string> warn)
+    private static bool UsesHostMount(InsideRequest request, int disks)
     {
         var isChosen =
             request.HostMount || Booleans.Parse(Environment.GetEnvironmentVariable(HostMountVariable)) == true;
-        var obstacle = isChosen ? "a host mount was chosen" : Appliance.FindObstacle();
-        if (obstacle is null)
-            return false;
-        if (disks > 1 || request.LuksKeyFiles.Count > 0)
-        {
-            throw new HoldfastException(
-                ErrorKind.Invalid,
-                "inside.needs-helper",
-                $"Several disks and LUKS need the helper VM, but {obstacle}.",
-                "Install the package guestfish, and do not use --host-mount."
-            );
-        }
+        var needsHelper = disks > 1 || request.LuksKeyFiles.Count > 0;
+        if (isChosen && needsHelper)
+            throw NeedsHelper("Several disks and LUKS need the helper VM.", "Do not use --host-mount.");
+        if (isChosen || Appliance.FindObstacle() is not var (cause, remedy))
+            return isChosen;
+        throw NeedsHelper(
+            $"The helper VM that reads images cannot run, because {cause}.",
+            needsHelper
+                ? remedy
+                : $"{remedy} For an image that you trust, --host-mount uses this host's kernel instead."
+        );
 
-        if (!isChosen)
-        {
-            warn(
-                $"This host's kernel reads the image, because {obstacle}. A crafted file system can attack it. "
-                    + "To read images in a helper VM, install the package guestfish."
-            );
-        }
-
-        return true;
+        static HoldfastException NeedsHelper(string message, string hint) =>
+            new(ErrorKind.Invalid, "inside.needs-helper", message, hint);
     }
 
     private static HoldfastException NotAnImage(Snapshot snapshot) =>

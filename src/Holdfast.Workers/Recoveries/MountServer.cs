@@ -4,6 +4,7 @@ using Holdfast.Blocks.Mounts;
 using Holdfast.Blocks.State;
 using Holdfast.Contracts.Recoveries;
 using Holdfast.Linux.Fuse;
+using Holdfast.Linux.Native;
 using Holdfast.Vault.Repository;
 using Holdfast.Vault.Snapshots;
 using Holdfast.Workers.Vaults;
@@ -184,9 +185,10 @@ internal sealed class MountServer(RecoveryContext context, IRecoveryVault access
 
         if (!AllowOther && image.Partitions.Count == 0 && IsReachableByOthers(path))
         {
-            context.Warn(
-                "Other users can read the files that the permissions in the image allow. "
-                    + "To prevent that, mount it below a directory that only root can enter."
+            throw new UsageException(
+                "mount-not-private",
+                $"Other accounts could read the files of this image in {path}, because a host mount cannot hide them.",
+                "Mount it below a directory that only root can enter, or add --allow-other."
             );
         }
 
@@ -204,11 +206,12 @@ internal sealed class MountServer(RecoveryContext context, IRecoveryVault access
     }
 
     private static bool IsReachableByOthers(string path) =>
-        Path.GetDirectoryName(path) is not { } parent
-        || (
-            (File.GetUnixFileMode(parent) & (UnixFileMode.GroupExecute | UnixFileMode.OtherExecute)) != 0
-            && IsReachableByOthers(parent)
-        );
+        Path.GetDirectoryName(path) is not { } parent || (!AdmitsOnlyRoot(parent) && IsReachableByOthers(parent));
+
+    private static bool AdmitsOnlyRoot(string directory) =>
+        LibC.statx(LibC.AtCurrentDirectory, directory, 0, LibC.BasicStats, out var status) == 0
+        && status.User == 0
+        && ((UnixFileMode)status.Mode & (UnixFileMode.GroupExecute | UnixFileMode.OtherExecute)) == 0;
 
     private void Announce(RecoverySession session, string path) =>
         OnSnapshotMounted(session.Serve(status => status with { Location = path }));

@@ -93,7 +93,7 @@ public sealed class InsideTests
     }
 
     [RootFact]
-    public async Task Without_qemu_the_host_mounts_the_image_and_warns()
+    public async Task Without_qemu_the_host_mounts_the_image_only_on_request()
     {
         using var workspace = await Workspace.CreateAsync();
         await workspace.ShellAsync(
@@ -107,8 +107,23 @@ public sealed class InsideTests
             await workspace.TryShellAsync("$1 dump latest /a --inside --host-mount")
         );
 
-        Assert.Equal(("a\n", "a\n", ""), (unasked.Succeeded(), asked.Succeeded(), asked.Errors));
-        Assert.Contains("This host's kernel reads the image", unasked.Errors);
+        unasked.FailedWith("inside.needs-helper");
+        Assert.Matches(@"(?s)qemu is not installed.*--host-mount", unasked.Errors);
+        Assert.Equal(("", "a\n", ""), (unasked.Output, asked.Succeeded(), asked.Errors));
+    }
+
+    [RootFact]
+    public async Task A_host_mount_that_others_could_read_is_refused()
+    {
+        using var workspace = await Workspace.CreateAsync();
+        await workspace.ShellAsync(
+            """mkdir data; echo a > data/a; mkfs.ext4 -q -d data disk 16M; $1 backup --image "$PWD/disk" """
+        );
+
+        var open = await workspace.TryShellAsync("mkdir mnt; timeout 60 $1 mount mnt --snapshot latest --inside");
+
+        open.FailedWith("usage.mount-not-private");
+        Assert.Empty(workspace.Mounts());
     }
 
     [RootFact]

@@ -22,19 +22,19 @@ internal sealed unsafe class Appliance : IDisposable
 
     public bool IsRunning => Guestfs.IsReady(_handle) == 1;
 
-    /// <summary>Returns why this machine cannot run it, or null.</summary>
-    public static string? FindObstacle()
+    /// <summary>Returns why this machine cannot run it and what to do, or null.</summary>
+    public static (string Cause, string Remedy)? FindObstacle()
     {
         if (!NativeLibrary.TryLoad(Guestfs.Library, out _))
-            return "libguestfs is not installed";
+            return ("libguestfs is not installed", "Install the package guestfish.");
         using var appliance = new Appliance();
         if (!File.Exists(appliance.Hypervisor))
-            return "qemu is not installed";
+            return ("qemu is not installed", "Install the package qemu-system-x86.");
         var isConfigured = Environment.GetEnvironmentVariable("LIBGUESTFS_PATH")
             ?? Environment.GetEnvironmentVariable("SUPERMIN_KERNEL");
         return isConfigured is not null || Kernels().Any(CanRead)
             ? null
-            : "libguestfs finds no readable kernel in /boot";
+            : ("libguestfs finds no readable kernel in /boot", "Install a kernel package, or make its file readable.");
     }
 
     public static string Quote(string text) => $"'{text.Replace("'", "'\\''", StringComparison.Ordinal)}'";
