@@ -20,7 +20,10 @@ internal sealed class DatabaseFeature(
     VaultFeature vaults
 ) : IAgentFeature
 {
-    public void AddLoops(NodeLoops loops) =>
+    public void AddLoops(NodeLoops loops)
+    {
+        var changes = new PasswordChangeKeeper(node.Name, node.Feed, node.Local.RetryingRegistry.Store);
+        loops.Add("database password changes", changes.RunAsync);
         loops.Add(
             "database health endpoints",
             new HealthPorts(
@@ -32,6 +35,7 @@ internal sealed class DatabaseFeature(
                 node.Time
             ).RunAsync
         );
+    }
 
     public void MapEndpoints(NodeRoutes routes)
     {

@@ -10,7 +10,7 @@ namespace Holdfast.Agent.History;
 internal static class HistoryAccount
 {
     private const string Name = HistoryLogin.Account;
-    private const string Marker = "Holdfast management history";
+    private const string Marker = DatabaseSecrets.HistoryMarker;
 
     /// <summary>Derives the password from the database's sealed secrets, so that it needs no record of its own.</summary>
     public static string PasswordOf(DatabaseSecrets secrets) =>

@@ -176,10 +176,12 @@ internal sealed class Admission(
     /// Evicts a node that is no longer trusted: in the same commit the cluster key is rotated, so that what it copied opens no secret that is in
     /// the store from now on.
     /// </summary>
-    public Task<string> RevokeNodeAsync(NodeName node, CancellationToken cancellationToken)
+    public async Task<string> RevokeNodeAsync(NodeName node, CancellationToken cancellationToken)
     {
         RequireKeys();
-        return PutOutAsync(
+        var secrets = (await local.RetryingRegistry.Store.ReadAsync(RegistryKeys.Secrets, cancellationToken)).Records;
+        var hasExternalStore = local.Identity.Store == StoreKind.Postgres;
+        return await PutOutAsync(
             node,
             async (record, stop) =>
             {
@@ -188,7 +190,8 @@ internal sealed class Admission(
                 return ([.. unchanged, .. keyUnchanged], [.. writes, .. keyWrites]);
             },
             isUrgent: true,
-            " The cluster key was rotated. If the certificate authority's key may have been copied, also run: holdfast cluster authority replace", cancellationToken);
+            RevokedSecrets.Describe(operations.Situation().View, [.. secrets.Keys], hasExternalStore),
+            cancellationToken);
     }
 
     private async Task<string> PutOutAsync(

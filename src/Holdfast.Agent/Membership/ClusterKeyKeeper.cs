@@ -89,12 +89,15 @@ internal sealed class ClusterKeyKeeper(LocalNode local, ClusterOperations operat
         var number = revision == 0 ? 1 : (await local.Registry.FindAsync(RegistryKeys.ClusterKey, RegistryJson.Default.ClusterKeyRecord, cancellationToken))!.Value.Value.Number + 1;
         List<StoreCondition> unchanged = [new(RegistryKeys.ClusterKey, revision)];
         List<StoreWrite> writes = [new(RegistryKeys.ClusterKey, RegistryJson.Encode(new ClusterKeyRecord(number, SHA256.HashData(next), envelopes), RegistryJson.Default.ClusterKeyRecord))];
+        var view = operations.Situation().View;
+        writes.AddRange(RevokedSecrets.PendingChanges(view));
         foreach (var record in (await local.Registry.Store.ReadAsync(RegistryKeys.Secrets, cancellationToken)).Records.Values)
         {
             var name = record.Key[RegistryKeys.Secrets.Length..];
             var plain = NodeKeys.Open(old, RegistryJson.Decode(record.Value, RegistryJson.Default.SealedSecret), name);
             unchanged.Add(new(record.Key, record.Revision));
-            writes.Add(new(record.Key, NodeKeys.SealedRecord(next, plain, name)));
+            writes.Add(
+                new(record.Key, NodeKeys.SealedRecord(next, RevokedSecrets.Renew(view, record.Key, plain), name)));
         }
 
         // A few more belong to the commit: the node, its lease, the list of revoked certificates.

@@ -41,6 +41,7 @@ internal sealed class DatabaseStatus(
             Warnings = isViewCurrent ? [.. DatabaseWarnings.Of(view, role, members)] : [],
             LostAtPromotion = [.. view.LossesOfPromotion(role.Name)],
             WritesStalled = _primary is { WritesStalled: true },
+            HasRevokedPasswords = view.PasswordChanges.ContainsKey(role.Name),
             WriteTimeout = Durations.Format(_settings.WriteTimeout),
             Upgrade = _record?.Upgrade,
             Rewind = view.RewindOf(role.Name) is { } rewind ? DatabaseRewind.Of(role.Name.Value, rewind) : null,

@@ -12,6 +12,9 @@ internal static class DatabaseWarnings
     public static IEnumerable<string> Of(ClusterView view, RoleSpec role, IEnumerable<DatabaseMember> members) =>
         [
             .. view.LossesOfPromotion(role.Name),
+            .. view.PasswordChanges.ContainsKey(role.Name)
+                ? ["It has passwords that a revoked node knows, until a primary runs and replaces them."]
+                : (string[])[],
             .. members.SelectMany(member => Of(view, role, member)),
             .. view.ReplicationOf(role.Name)?.Upgrade is { Error: { } error, IsDryRun: false } failed
                 ? [$"The last upgrade to PostgreSQL {failed.To} was not made. {error}"]

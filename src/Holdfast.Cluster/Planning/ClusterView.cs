@@ -77,6 +77,10 @@ public sealed record ClusterView
     /// <summary>Gets the revision of each replicated database's credentials, by key. Members reload them when it changes.</summary>
     public ImmutableDictionary<string, long> DatabaseSecrets { get; init; } = ImmutableDictionary<string, long>.Empty;
 
+    /// <summary>Gets the databases that still accept a revoked node's passwords, and the new ones' revision.</summary>
+    public ImmutableDictionary<RoleName, long> PasswordChanges { get; init; } =
+        ImmutableDictionary<RoleName, long>.Empty;
+
     /// <summary>Gets the revisions of the records that every node copies into a file, by key.</summary>
     public ImmutableDictionary<string, long> NodeFiles { get; init; } = ImmutableDictionary<string, long>.Empty;
 

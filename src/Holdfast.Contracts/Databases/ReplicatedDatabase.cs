@@ -70,6 +70,9 @@ public sealed record ReplicatedDatabase
     /// <summary>Gets whether the primary has completed no commit for <see cref="WriteTimeout"/>.</summary>
     public bool WritesStalled { get; init; }
 
+    /// <summary>Gets whether it still has passwords that a revoked node knows.</summary>
+    public bool HasRevokedPasswords { get; init; }
+
     /// <summary>Gets its <c>write-timeout</c>, such as 30s.</summary>
     public string? WriteTimeout { get; init; }
 

@@ -22,7 +22,13 @@ internal sealed class DatabaseSignals(IEnumerable<Alert> alerts, DateTimeOffset 
     ];
 
     public ImmutableArray<AlertSignal> Of(IEnumerable<ReplicatedDatabase> databases) =>
-        [.. databases.SelectMany(database => Losses(database).Concat(Conditions(database))).OfType<AlertSignal>()];
+        [
+            .. databases
+                .SelectMany(database =>
+                    Losses(database).Concat(Conditions(database)).Append(RevokedPasswords(database))
+                )
+                .OfType<AlertSignal>(),
+        ];
 
     private IEnumerable<AlertSignal?> Conditions(ReplicatedDatabase database) =>
         database.Health == DatabaseHealth.Stopped
@@ -35,6 +41,20 @@ internal sealed class DatabaseSignals(IEnumerable<Alert> alerts, DateTimeOffset 
                 .. database.Members.Select(member => MemberDown(database, member)),
                 .. database.Members.Select(member => MemberLag(database, member)),
             ];
+
+    private static AlertSignal? RevokedPasswords(ReplicatedDatabase database) =>
+        !database.HasRevokedPasswords
+            ? null
+            : Signal(
+                database,
+                AlertTrigger.DatabaseNoPrimary,
+                "still has passwords that a revoked node knows",
+                "Only a running primary can replace them.",
+                $"Start the database. 'holdfast role explain {database.Name}' shows what it waits for."
+            ) with
+            {
+                Subject = $"{SubjectOf(database)}/passwords",
+            };
 
     private AlertSignal? NoPrimary(ReplicatedDatabase database)
     {

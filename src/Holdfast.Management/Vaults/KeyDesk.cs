@@ -69,7 +69,11 @@ internal sealed class KeyDesk(AgentLink agent, VaultDesk vaults, FormatGuard for
         var key = await ActAsync(vault, new(VaultAct.AddKey, "", "", password), VaultChangeHelpers.AddKey, by, cancellationToken);
         var revision = Revisions.Of(vault.AsSet, RestJson.Default.VaultPut);
         await vaults.PutAsync(vault.Name, new VaultPut(vault.Location, Node: vault.Node, Revision: revision) { VaultPassword = password }, by, cancellationToken);
-        return $"Key {key.Id[..10]} was added, and its password is sealed in the cluster. Save the new recovery sheet of vault {vault.Name}. {UpdateJobs} The old password stays valid until its key is removed.";
+        return $"Key {key.Id[..10]} was added, and its password is sealed in the cluster. "
+            + $"Save the new recovery sheet of vault {vault.Name}. {UpdateJobs} "
+            + "The old password stays valid until its key is removed. "
+            + "The data key stays the same, so whoever has opened the vault before can still decrypt it. "
+            + "To replace that key too, fill a new vault: see 'Move without pausing the backups' in the manual.";
     }
 
     private async Task<T> ActAsync<T>(VaultRecord vault, VaultActRequest request, HelperCall<VaultActRequest, T> call, Person by, CancellationToken cancellationToken) =>

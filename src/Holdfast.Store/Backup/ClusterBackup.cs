@@ -20,7 +20,7 @@ public sealed record ClusterBackup(
     /// <summary>What a store holds of the moment: it would be wrong by the time that a backup is read. Placements are where roles were.</summary>
     private static readonly string[] OfTheMoment = [RegistryKeys.Leases, RegistryKeys.Placements, RegistryKeys.Statuses, RegistryKeys.Healths, RegistryKeys.Reachability, RegistryKeys.Services, RegistryKeys.DeviceClaims, RegistryKeys.Tokens, RegistryKeys.Planner, RegistryKeys.Doctor, RegistryKeys.Builds, RegistryKeys.Trusts, RegistryKeys.Ledgers, RegistryKeys.Checkpoints, RegistryKeys.Traces, RegistryKeys.Caps,
         RegistryKeys.SyncSessions, RegistryKeys.SyncEndpoints, RegistryKeys.SyncTrials, RegistryKeys.Members,
-        RegistryKeys.Management + "expected-points-"];
+        RegistryKeys.PasswordChanges, RegistryKeys.Management + "expected-points-"];
 
     /// <summary>Whether its secrets are sealed with the key that a store's secrets are sealed with: of the same cluster, and not rotated since.</summary>
     public bool IsSealedLike(StoreView present) =>

@@ -59,6 +59,9 @@ public static class RegistryKeys
     public const string Replications = "replication/";
     public const string Members = "members/";
     public const string Rewinds = "rewinds/";
+
+    /// <summary>Followed by a role: its primary has yet to set the passwords that a revocation replaced.</summary>
+    public const string PasswordChanges = "password-changes/";
     public const string DeletedDatabases = "deleted-databases/";
     public const string Vaults = "vaults/";
 

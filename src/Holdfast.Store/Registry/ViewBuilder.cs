@@ -155,6 +155,8 @@ public static class ViewBuilder
                     view.DeletedDatabases, known.DeletedDatabases, new(name), value,
                     RegistryJson.Default.DeletedDatabase, revision),
             },
+            RegistryKeys.PasswordChanges =>
+                view with { PasswordChanges = view.PasswordChanges.SetItem(new(name), revision) },
             RegistryKeys.Members => view with { Members = Set(view.Members, known.Members, new RoleName(name), value, RegistryJson.Default.MemberReport, revision) },
             _ when key is RegistryKeys.RecoveryKey or RegistryKeys.ConsoleCertificate => view with { NodeFiles = view.NodeFiles.SetItem(key, revision) },
             _ when RegistryKeys.IsAlertSetting(key) => view with { AlertSettings = view.AlertSettings.SetItem(key, [.. value.Span]) },
@@ -205,6 +207,7 @@ public static class ViewBuilder
             RegistryKeys.Replications => view with { Replications = view.Replications.Remove(new RoleName(name)) },
             RegistryKeys.Rewinds => view with { Rewinds = view.Rewinds.Remove(new RoleName(name)) },
             RegistryKeys.DeletedDatabases => view with { DeletedDatabases = view.DeletedDatabases.Remove(new(name)) },
+            RegistryKeys.PasswordChanges => view with { PasswordChanges = view.PasswordChanges.Remove(new(name)) },
             RegistryKeys.Members => view with { Members = view.Members.Remove(new RoleName(name)) },
             RegistryKeys.Calendars => view with { Calendars = view.Calendars.Remove(name) },
             RegistryKeys.Schedulers => view with { StoppedSchedulers = view.StoppedSchedulers.Remove(new NodeName(name)) },

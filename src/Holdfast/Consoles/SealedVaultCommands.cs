@@ -76,7 +76,8 @@ internal static class SealedVaultCommands
         var name = KnownVaultCommands.Name();
         return new Verb(
             "rotate",
-            "Add a key with a generated password to a registered vault, and seal it in the cluster. The old key is kept.",
+            "Add a generated password to a registered vault, and seal it in the cluster. "
+                + "The old password and the data key stay.",
             "holdfast vault rotate office"
         )
         {

@@ -50,7 +50,12 @@ internal static class NodePreviews
     {
         var cluster = await agent.CallAsync(ClusterApi.Get, stop);
         ClusterPreviews.RequireSharedStore(cluster);
-        return [.. Evict(cluster, name, isUrgent: true), "Would rotate the cluster key and re-encrypt all secrets."];
+        return
+        [
+            .. Evict(cluster, name, isUrgent: true),
+            "Would rotate the cluster key and re-encrypt all secrets.",
+            "Would replace Holdfast's passwords in replicated databases. Clients of holdfast_admin need the new one.",
+        ];
     }
 
     public static async Task<string[]> ConfirmDownAsync(NodeApiClient agent, string name, CancellationToken stop)

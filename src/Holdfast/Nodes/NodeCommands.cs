@@ -27,7 +27,11 @@ internal static class NodeCommands
         Act("evict", () => NodesApi.Evict,
             "Permanently remove a node from the cluster. A voter first passes its vote to a spare, if there is one.",
             "Evict {0}? Its roles will fail over, and it must join again to return.", NodePreviews.EvictAsync),
-        Act("revoke", () => NodesApi.Revoke, "Evict a compromised node and rotate the cluster key.", "Revoke {0}? Its roles will fail over, secrets will be re-encrypted with a new key, and it must join again to return.", NodePreviews.RevokeAsync),
+        Act("revoke", () => NodesApi.Revoke,
+            "Evict a compromised node, rotate the cluster key, and replace Holdfast's passwords in databases.",
+            "Revoke {0}? Its roles will fail over, secrets will be re-encrypted with a new key, and it must join again "
+            + "to return. Clients of holdfast_admin in replicated databases will need the new password.",
+            NodePreviews.RevokeAsync),
         RenewCertificateCommand.Create(),
         Act("confirm-down", () => NodesApi.ConfirmDown, "Confirm that a node is powered off (manual fencing), so that other nodes can take over its disks.",
             "Is {0} powered off? If it is still running, taking over its disks can corrupt them.", NodePreviews.ConfirmDownAsync),

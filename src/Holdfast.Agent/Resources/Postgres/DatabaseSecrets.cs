@@ -20,6 +20,9 @@ internal sealed record DatabaseSecrets(
     /// <summary>The account for streaming, cloning and rewinding.</summary>
     public const string ReplicationUser = "holdfast_replication";
 
+    /// <summary>The comment on the history's account, which shows that Holdfast created it.</summary>
+    public const string HistoryMarker = "Holdfast management history";
+
     private const int PasswordLength = 40;
     private const int CaYears = 30;
     private const string ServerAuthentication = "1.3.6.1.5.5.7.3.1";
@@ -44,6 +47,14 @@ internal sealed record DatabaseSecrets(
         NextCaCertificate is null ? CaCertificate : $"{CaCertificate}\n{NextCaCertificate}";
 
     public DatabaseSecrets WithNewReplicationPassword() => this with { ReplicationPassword = NewPassword() };
+
+    /// <param name="includesHistory">False while a primary may run a build that does not set that password.</param>
+    public DatabaseSecrets WithNewPasswords(bool includesHistory) =>
+        WithNewReplicationPassword() with
+        {
+            AdminPassword = NewPassword(),
+            HistoryPassword = includesHistory ? NewPassword() : HistoryPassword,
+        };
 
     /// <summary>Adds the next authority. One that was added earlier stays, because clients may have it already.</summary>
     public DatabaseSecrets WithNextAuthority(RoleName role, DateTimeOffset now)

@@ -9,5 +9,8 @@ public sealed record ServerCredentials(
     string AuthorityPem
 )
 {
+    /// <summary>Gets the password of the management history's account; null if it was never replaced.</summary>
+    public string? HistoryPassword { get; init; }
+
     public override string ToString() => nameof(ServerCredentials);
 }

@@ -21,7 +21,10 @@ internal sealed class MemberCredentials(MemberServices services)
             DatabaseSecrets.ReplicationUser,
             _secrets.ReplicationPassword,
             _secrets.TrustedCertificates()
-        );
+        )
+        {
+            HistoryPassword = _secrets.HistoryPassword,
+        };
 
     /// <summary>Waits for the store only the first time. Returns whether the secrets have changed since.</summary>
     public async Task<bool> RefreshAsync(MemberView view, CancellationToken cancellationToken)

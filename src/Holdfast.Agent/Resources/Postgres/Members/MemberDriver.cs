@@ -240,7 +240,7 @@ internal sealed class MemberDriver(
         var isBusy = await keeper.AdvanceAsync(view, member.Sample!, cancellationToken);
         if (term.IsActive)
         {
-            await passwords.KeepAsync(cancellationToken);
+            await passwords.KeepAsync(view, cancellationToken);
             await upgrader.ServeAsync(view, cancellationToken);
             await rewinder.ServeAsync(view, cancellationToken);
         }
@@ -333,7 +333,10 @@ internal sealed class MemberDriver(
         var follows = view.IsFollowedBy(member.Sample);
         member.AdmitsClients |= follows || member.IsDelaying;
         await member.FollowAsync(view, view.Upstream, cancellationToken);
-        member.AppliedSecrets = member.Credentials.Revision;
+
+        // A standby sets no password, so after its promotion it must not claim those of a revocation.
+        if (!view.Cluster.PasswordChanges.ContainsKey(view.Role))
+            member.AppliedSecrets = member.Credentials.Revision;
 
         // Only replay connects to a new primary, whose commits may be waiting for this standby.
         if (!follows && view.Source is not null && member.Sample.IsReplayBlocked)

@@ -1,6 +1,8 @@
+using Holdfast.Cluster.Nodes;
+
 namespace Holdfast.Agent.Resources.Postgres.Members;
 
-/// <summary>Undoes changes to the passwords of Holdfast's accounts, on the primary of one term.</summary>
+/// <summary>Keeps the passwords of Holdfast's accounts as they are sealed, on the primary of one term.</summary>
 internal sealed class PasswordKeeper(LocalMember member, TimeProvider time)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
@@ -8,8 +10,9 @@ internal sealed class PasswordKeeper(LocalMember member, TimeProvider time)
     private readonly RetrySchedule _schedule = new(time, Interval, Interval);
     private bool _isFailing;
     private long _tried;
+    private long _cleared;
 
-    public async Task KeepAsync(CancellationToken cancellationToken)
+    public async Task KeepAsync(MemberView view, CancellationToken cancellationToken)
     {
         var revision = member.Credentials.Revision;
         if (!_schedule.IsDue && revision == _tried)
@@ -18,8 +21,15 @@ internal sealed class PasswordKeeper(LocalMember member, TimeProvider time)
         _schedule.Postpone();
         try
         {
-            var isRotation = member.AppliedSecrets is not 0 && member.AppliedSecrets != revision;
+            var followsRevocation = view.Cluster.PasswordChanges.TryGetValue(view.Role, out var due) && due <= revision;
+            var isRotation = followsRevocation || (member.AppliedSecrets is not 0 && member.AppliedSecrets != revision);
             await member.Server.RestorePasswordsAsync(isRotation ? OnRotated : OnRestored, cancellationToken);
+            if (followsRevocation && _cleared != due)
+            {
+                await member.Server.EndSessionsAsync(NodeAddresses(view), cancellationToken);
+                _cleared = due;
+            }
+
             (_isFailing, member.AppliedSecrets) = (false, revision);
         }
         catch (HoldfastException failure)
@@ -30,6 +40,13 @@ internal sealed class PasswordKeeper(LocalMember member, TimeProvider time)
             _isFailing = true;
         }
     }
+
+    private static string[] NodeAddresses(MemberView view) =>
+        [
+            .. from node in view.Cluster.Nodes.Values
+            where node.Value.Intent != NodeIntent.Evicted
+            select node.Value.Address,
+        ];
 
     private void OnRotated(string account) => member.AddEvent("database.note", $"{account} has its new password.");
 

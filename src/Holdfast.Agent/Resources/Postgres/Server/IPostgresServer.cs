@@ -86,6 +86,9 @@ public interface IPostgresServer : IAsyncDisposable
     /// <param name="restored">Is told each account whose password was set.</param>
     Task RestorePasswordsAsync(Action<string> restored, CancellationToken cancellationToken);
 
+    /// <summary>Ends the network sessions of Holdfast's accounts, except those from these addresses.</summary>
+    Task EndSessionsAsync(string[] spared, CancellationToken cancellationToken);
+
     /// <summary>Gets why the last sample failed, unless the server was only starting, stopping or not running.</summary>
     string? Fault { get; }
 

@@ -58,6 +58,9 @@ public sealed partial class PostgresServer : IPostgresServer
         await AskAsync("restore the database 'postgres'", _home.RestoreAsync(cancellationToken));
     }
 
+    public Task EndSessionsAsync(string[] spared, CancellationToken cancellationToken) =>
+        AskAsync("end the sessions of a revoked node", _passwords.EndSessionsAsync(spared, cancellationToken));
+
     public void UseCredentials(ServerCredentials credentials) => _options.Credentials = credentials;
 
     public async Task<(CatalogFindings Findings, int Databases)> SurveyAsync(CancellationToken cancellationToken)

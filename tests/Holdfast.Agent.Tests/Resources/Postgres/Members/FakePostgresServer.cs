@@ -71,6 +71,8 @@ internal sealed class FakePostgresServer(DataDirectory directory) : IPostgresSer
         return Task.CompletedTask;
     }
 
+    public Task EndSessionsAsync(string[] spared, CancellationToken cancellationToken) => Task.CompletedTask;
+
     public Task<DataDirectory> InspectAsync(CancellationToken cancellationToken) =>
         Task.FromResult(directory with { Diverged = Diverged });
 
