@@ -78,6 +78,7 @@ namespace Holdfast.Contracts;
 [JsonSerializable(typeof(PersonPut))]
 [JsonSerializable(typeof(PersonDone))]
 [JsonSerializable(typeof(TokenAsked))]
+[JsonSerializable(typeof(TokenTransfer))]
 [JsonSerializable(typeof(TokenMade))]
 [JsonSerializable(typeof(IReadOnlyList<TokenInfo>))]
 [JsonSerializable(typeof(Overview))]

@@ -27,6 +27,8 @@ internal sealed class AuditTrail(Func<LocalNode?> node, EventJournal journal, Ti
     public const int Kept = 200;
 
     private const int LongestBody = 400;
+    private const int RefusalsKept = 50;
+    private const string RefusalSuffix = "-refused";
     private static readonly JsonSerializerOptions Plain = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
     private const int ForgetEvery = 50;
 
@@ -62,9 +64,36 @@ internal sealed class AuditTrail(Func<LocalNode?> node, EventJournal journal, Ti
         await next(http);
         var status = http.Features.Get<ApiProblem>()?.Status ?? http.Response.StatusCode;
         var done = record with { Outcome = status < 400 ? "done" : $"refused ({status})" };
-        journal.Add("audit", $"{done.Who} from {done.From}: {done.What}: {done.Outcome}.", data: new JournalData(Change: new AuditEntry(done.At, done.Who, done.From, done.Node, done.What, done.Outcome)));
+        AddToJournal(done);
         if (node() is { } after && revision != 0) await FinishAsync(after, key, done, revision);
     }
+
+    /// <summary>Records what the management service has done for a user whom it authenticated.</summary>
+    public async Task RecordAsync(DocumentAudit entry)
+    {
+        var record = new AuditRecord(time.GetUtcNow(), entry.Who, entry.From, journal.Node, entry.What, entry.Outcome);
+        AddToJournal(record);
+        if (node() is { } local) await FinishAsync(local, KeyOf(record.At), record, 0);
+    }
+
+    public void AddToJournal(AuditRecord done) => journal.Add(
+        "audit", $"{done.Who} from {done.From}: {done.What}: {done.Outcome?.TrimEnd('.')}.",
+        data: new(Change: new AuditEntry(done.At, done.Who, done.From, done.Node, done.What, done.Outcome)));
+
+    /// <summary>Writes or replaces the record of repeated refusals, which never displaces a change.</summary>
+    /// <exception cref="StoreUnavailableException">The store cannot be asked.</exception>
+    public static async Task SaveRefusalsAsync(LocalNode local, string key, AuditRecord record, CancellationToken stop)
+    {
+        var write = new StoreWrite(key + RefusalSuffix, RegistryJson.Encode(record, RegistryJson.Default.AuditRecord));
+        await local.RetryingRegistry.Store.CommitAsync(new([], [write]), stop);
+        await TrimAsync(local);
+    }
+
+    /// <summary>The keys beyond the newest changes and the newest refusals.</summary>
+    internal static IEnumerable<string> Surplus(IEnumerable<string> keys) =>
+        keys.OrderDescending(StringComparer.Ordinal)
+            .GroupBy(key => key.EndsWith(RefusalSuffix, StringComparison.Ordinal))
+            .SelectMany(kind => kind.Skip(kind.Key ? RefusalsKept : Kept));
 
     /// <summary>The last changes, newest first.</summary>
     /// <exception cref="StoreUnavailableException">The store cannot be asked.</exception>
@@ -75,7 +104,7 @@ internal sealed class AuditTrail(Func<LocalNode?> node, EventJournal journal, Ti
             .Select(record => record with { What = FenceSecrets.MaskQuoted(record.What) }),
     ];
 
-    private static string KeyOf(DateTimeOffset at) =>
+    public static string KeyOf(DateTimeOffset at) =>
         RegistryKeys.Audit + at.UtcDateTime.ToString("yyyyMMdd'T'HHmmssfffffff", CultureInfo.InvariantCulture) + "-" + Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(3));
 
     private static async Task<string> DescribeAsync(HttpContext http, Contract? contract)
@@ -132,14 +161,21 @@ internal sealed class AuditTrail(Func<LocalNode?> node, EventJournal journal, Ti
         try
         {
             await PutAsync(local, key, done, revision, CancellationToken.None);
-            if (RandomNumberGenerator.GetInt32(ForgetEvery) != 0) return;
-            var all = (await local.RetryingRegistry.Store.ReadAsync(RegistryKeys.Audit, CancellationToken.None)).Records.OrderBy(record => record.Key, StringComparer.Ordinal).ToList();
-            var old = all.Take(Math.Clamp(all.Count - Kept, 0, StoreTransaction.MaxOperations)).ToList();
-            if (old.Count > 0) await local.RetryingRegistry.Store.CommitAsync(new([], [.. old.Select(record => new StoreWrite(record.Key, null))]), CancellationToken.None);
+            await TrimAsync(local);
         }
         catch (HoldfastException)
         {
             // The change is made and its record says who asked for it; that it worked is in the journal.
         }
+    }
+
+    private static async Task TrimAsync(LocalNode local)
+    {
+        if (RandomNumberGenerator.GetInt32(ForgetEvery) != 0) return;
+        var store = local.RetryingRegistry.Store;
+        var keys = (await store.ReadAsync(RegistryKeys.Audit, CancellationToken.None)).Records.Keys;
+        StoreWrite[] old =
+            [.. Surplus(keys).Take(StoreTransaction.MaxOperations).Select(key => new StoreWrite(key, null))];
+        if (old.Length > 0) await store.CommitAsync(new([], [.. old]), CancellationToken.None);
     }
 }

@@ -24,7 +24,9 @@ namespace Holdfast.Agent.Access;
 /// everything; anybody else what was granted.
 /// </summary>
 /// <param name="managementProxy">Forwards a request to the management service, by its route value <c>path</c>.</param>
-internal sealed class Gate(Func<LocalNode?> self, Func<RequestDelegate?> managementProxy, EventJournal journal, TimeProvider time)
+internal sealed class Gate(
+    Func<LocalNode?> self, Func<RequestDelegate?> managementProxy, Func<RefusalLog?> refusals, EventJournal journal,
+    TimeProvider time)
 {
     private const string Joining = "/v1/peer/join";
     private const string Authority = "/v1/peer/authority";
@@ -126,7 +128,10 @@ internal sealed class Gate(Func<LocalNode?> self, Func<RequestDelegate?> managem
         {
             var has = caller.Level == AccessLevel.None ? "has no access" : $"has {Word(caller.Level)} access";
             var subject = caller.Subjects is [var first, ..] ? first : "SUBJECT";
-            journal.Add("access.denied", $"{caller.Who} from {caller.From} was denied {http.Request.Method} {http.Request.Path}: it requires {Word(needed)} access.");
+            var what = $"{http.Request.Method} {http.Request.Path}";
+            if (refusals()?.Add(new(caller.Who, caller.From, what, "refused (access.denied)")) != false)
+                journal.Add("access.denied",
+                    $"{caller.Who} from {caller.From} was denied {what}: it requires {Word(needed)} access.");
             await NodeApi.ProblemAsync(http, new HoldfastException(ErrorKind.Forbidden, "access.denied", $"This requires {Word(needed)} access, but {caller.Who} {has}.", $"Root on a node can grant it: holdfast access grant {subject} {Word(needed)}"));
             return;
         }

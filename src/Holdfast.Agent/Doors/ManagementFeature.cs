@@ -13,7 +13,9 @@ using static Holdfast.Hosting.NodeApi;
 namespace Holdfast.Agent.Doors;
 
 /// <summary>Stores the management service's documents, and forwards requests to the node that runs it.</summary>
-internal sealed class ManagementFeature(NodeContext node, SealedSecrets secrets) : IAgentFeature, IDisposable
+internal sealed class ManagementFeature(NodeContext node, SealedSecrets secrets, AuditTrail trail)
+    : IAgentFeature,
+        IDisposable
 {
     private readonly DocumentStore _documents = new(node.Local.RetryingRegistry);
     private readonly Lazy<Forwarder> _forwarder = new(() => new Forwarder(node.Local.Keys, node.Options));
@@ -60,24 +62,8 @@ internal sealed class ManagementFeature(NodeContext node, SealedSecrets secrets)
     {
         var revision = await _documents.PutAsync(Part(http, "name"), put, http.RequestAborted);
 
-        // The service authenticated the user; this node can only vouch for the service.
         if (put.Audit is { } audit)
-        {
-            var entry = new AuditEntry(
-                node.Time.GetUtcNow(),
-                audit.Who,
-                audit.From,
-                node.Journal.Node,
-                audit.What,
-                "done"
-            );
-            node.Journal.Add(
-                "audit",
-                $"{audit.Who} from {audit.From}: {audit.What}: done.",
-                data: new JournalData(Change: entry)
-            );
-        }
-
+            await trail.RecordAsync(audit);
         return revision;
     }
 

@@ -284,7 +284,9 @@ public sealed class AgentHost : IAsyncDisposable
         return app;
     }
 
-    private Gate Gate() => new(() => Runtime?.Node.Local, () => Runtime?.Routes.FindManagementProxy(), Journal, _time);
+    private Gate Gate() => new(
+        () => Runtime?.Node.Local, () => Runtime?.Routes.FindManagementProxy(), () => Runtime?.Refusals,
+        Journal, _time);
 
     private NodeDispatcher Dispatcher() => new(MachineRoutes(), () => Runtime?.Routes);
 

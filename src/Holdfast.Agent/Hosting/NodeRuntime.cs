@@ -70,7 +70,9 @@ internal sealed class NodeRuntime : IAsyncDisposable
         _roles = new RoleFeature(node, leases, planning, operations, membership, jobs, rehearsals, vaults, secrets, peers);
         var fencing = new FencingFeature(node, leases, planning, operations, membership);
         var status = new StatusFeature(node, etcd, leases, failsafe, planning, operations, jobs, logs, peers);
-        var management = new ManagementFeature(node, membership.Secrets);
+        var access = new AccessFeature(node, operations);
+        Refusals = access.Refusals;
+        var management = new ManagementFeature(node, membership.Secrets, access.Trail);
         var doctor = new DoctorFeature(node, leases, failsafe, planning, operations, membership, fencing, status, management, peers);
         _recovery = new QuorumRecoveryFeature(node, etcd, leases, membership, endAgent);
 
@@ -78,7 +80,9 @@ internal sealed class NodeRuntime : IAsyncDisposable
         _features =
         [
             leases, failsafe, planning, _roles, jobs, rehearsals, peers, etcd, operations, membership, vaults, secrets, fencing, status, doctor, _recovery,
-            new UpgradeFeature(node, etcd, leases, operations, membership, doctor, peers), new HealthFeature(node, leases, failsafe, membership, management), new BackupFeature(node, operations), new AccessFeature(node, operations), management,
+            new UpgradeFeature(node, etcd, leases, operations, membership, doctor, peers),
+            new HealthFeature(node, leases, failsafe, membership, management),
+            new BackupFeature(node, operations), access, management,
             logs, new SupportFeature(node, logs, management, peers),
             new DiskFeature(node, _roles, peers),
             new CertificateRecoveryFeature(node, etcd, operations, membership),
@@ -96,6 +100,8 @@ internal sealed class NodeRuntime : IAsyncDisposable
     }
 
     public NodeContext Node { get; }
+
+    public RefusalLog Refusals { get; }
 
     public NodeRoutes Routes => _routes.Value;
 

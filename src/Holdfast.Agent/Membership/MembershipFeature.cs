@@ -8,6 +8,7 @@ using Holdfast.Agent.Peers;
 using Holdfast.Agent.Trust;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Contracts.Nodes;
+using Holdfast.Hosting;
 
 namespace Holdfast.Agent.Membership;
 
@@ -101,6 +102,11 @@ internal sealed class MembershipFeature : IAgentFeature
             _node.Journal
         ).Map(routes);
         new JoinEndpoints(_node.Feed, Admission, _node.Journal).Map(routes);
+        var tokens = new JoinTokenStore(_node.Local.RetryingRegistry.Store, _node.Time);
+        routes.Map(ClusterApi.ListJoinTokens, http => tokens.ListAsync(http.RequestAborted));
+        routes.Map(ClusterApi.RevokeJoinToken, http =>
+            tokens.RevokeAsync(NodeApi.Part(http, "id"), http.RequestAborted)
+        );
         routes.Map(ClusterApi.SetVoters, (http, request) =>
             _node.Local.EtcdOptions is not null
                 ? _operations.SetVotersAsync(request, http.RequestAborted)

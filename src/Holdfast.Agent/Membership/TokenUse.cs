@@ -33,7 +33,9 @@ internal static class TokenUse
     )
     {
         if (token is null || !CryptographicOperations.FixedTimeEquals(SHA256.HashData(secret), token.SecretHash))
-            throw new HoldfastException(ErrorKind.Forbidden, "token.unknown", "This join token was not issued by this cluster.", "Create a new one with 'holdfast cluster token'.");
+            throw new HoldfastException(ErrorKind.Forbidden, "token.unknown",
+                "This join token was revoked, or was not issued by this cluster.",
+                "Create a new one with 'holdfast cluster token'.");
 
         // The joining node checks this too, but whoever has a token can edit its fingerprint.
         if (token.Authority is { } authority && retired.Contains(authority))

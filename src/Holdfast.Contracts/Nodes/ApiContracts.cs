@@ -62,6 +62,10 @@ public sealed record TokenRequest(int LifetimeSeconds = 3600);
 /// <summary>The token, shown once.</summary>
 public sealed record TokenResponse(string Token, DateTimeOffset Expires);
 
+/// <summary>A join token that can still be used.</summary>
+/// <param name="Id">The part of the token between its first two dots.</param>
+public sealed record JoinTokenInfo(string Id, DateTimeOffset Expires);
+
 /// <summary>GET /v1/cluster</summary>
 public sealed record ClusterStatus
 {
@@ -302,6 +306,9 @@ public sealed record RestoreResponse(
 
     /// <summary>Gets what a different cluster lacks for the management role or, in a dry run, for any role.</summary>
     public IReadOnlyList<RestoreProblem>? Problems { get; init; }
+
+    /// <summary>Gets a sentence for each restored server that admits clients without credentials.</summary>
+    public IReadOnlyList<string>? OpenServers { get; init; }
 }
 
 /// <summary>One record of a restore.</summary>

@@ -78,6 +78,19 @@ public static class ClusterApi
             Areas = ApiArea.Unlimited(ApiArea.People),
         };
 
+    public static Contract<IReadOnlyList<JoinTokenInfo>> ListJoinTokens =>
+        new(Group, "/join-tokens", "Lists the join tokens that can still be used.", Reveals)
+        {
+            Areas = [ApiArea.People],
+            IsAudited = false,
+        };
+
+    public static Contract<Done> RevokeJoinToken =>
+        new(Group, "DELETE /join-tokens/{id}", Configures, [], "Revokes an unused join token.")
+        {
+            Areas = [ApiArea.People],
+        };
+
     // The backup holds every record, including sealed secrets and password hashes.
     public static Contract<Stream> Backup =>
         new(Group, "/backup", "Downloads a backup of the cluster configuration.", Reveals);

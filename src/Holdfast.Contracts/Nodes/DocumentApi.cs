@@ -23,6 +23,15 @@ public static class DocumentApi
             IsAudited = false,
         };
 
+    public static Contract<DocumentAudit, Done> Audit =>
+        new(Group, "POST /management/audit", Configures, [], "Adds an entry to the audit log.") { IsAudited = false };
+
+    public static Contract<DocumentAudit, Done> AuditRefusal =>
+        new(Group, "POST /management/refusals", Configures, [], "Counts a refused request in the audit log.")
+        {
+            IsAudited = false,
+        };
+
     public static Contract<ManagementSecret> GetSecret =>
         new(Group, "/management/secrets/{name}", "Decrypts a secret of the service.", Reveals) { IsAudited = false };
 

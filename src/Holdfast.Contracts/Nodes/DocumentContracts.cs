@@ -18,7 +18,7 @@ public sealed record DocumentPut(long Revision, Epoch Epoch, JsonElement? Value,
 
 /// <summary>A deed for the audit, told by the service, which has judged whether it may be done.</summary>
 /// <param name="What">The end of a sentence that begins with who did it.</param>
-public sealed record DocumentAudit(string Who, string From, string What);
+public sealed record DocumentAudit(string Who, string From, string What, string Outcome = "done");
 
 /// <summary>The answer to a change.</summary>
 /// <param name="Revision">The document's revision now.</param>

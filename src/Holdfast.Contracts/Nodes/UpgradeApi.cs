@@ -8,7 +8,10 @@ public static class UpgradeApi
     private static readonly ApiGroup Group = new(ApiArea.Cluster, ApiServers.All);
 
     public static Contract<UpgradeStatus> Get =>
-        new(Group, "/upgrade", "Returns each node's version and the next upgrade step.");
+        new(Group, "/upgrade", "Returns each node's version and the next upgrade step.")
+        {
+            Query = [("blockers", "Set to true to list what stops the upgrade from finishing. Needs admin access.")],
+        };
 
     public static Contract<IAsyncEnumerable<ProgressLine>> Run =>
         new(Group, "POST /upgrade", Executes, [], "Performs a rolling upgrade to the installed version.")
@@ -17,6 +20,7 @@ public static class UpgradeApi
             [
                 ("node", "Upgrade only this node."),
                 ("finish", "Set to true to switch to the newest record format. This prevents a downgrade."),
+                ("keepOpen", "With finish: comma-separated roles whose servers stay open without credentials."),
             ],
         };
 

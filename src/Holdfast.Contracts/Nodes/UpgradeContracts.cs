@@ -4,7 +4,11 @@ namespace Holdfast.Contracts.Nodes;
 /// <param name="Format">The format of the cluster's records.</param>
 /// <param name="Newest">The newest format that the answering node reads.</param>
 /// <param name="Nodes">The nodes.</param>
-public sealed record UpgradeStatus(int Format, int Newest, IReadOnlyList<UpgradeNode> Nodes);
+public sealed record UpgradeStatus(int Format, int Newest, IReadOnlyList<UpgradeNode> Nodes)
+{
+    /// <summary>Gets what must be decided before the upgrade can be finished; null unless it was requested.</summary>
+    public IReadOnlyList<string>? Blockers { get; init; }
+}
 
 /// <summary>What one node runs.</summary>
 /// <param name="Node">The node.</param>

@@ -35,10 +35,15 @@ public sealed record PersonDone(string Message, string? OneTimePassword);
 public sealed record TokenAsked(string Name, AccessLevel Level, DateTimeOffset? Expires = null, IReadOnlyList<string>? Areas = null);
 
 /// <summary>A token, without its secret.</summary>
-/// <param name="By">The person who made it.</param>
+/// <param name="Level">Its access now, which is never more than its owner's.</param>
+/// <param name="By">Its owner: who created it, unless it was transferred.</param>
 /// <param name="Areas">The areas of the API that it is limited to; none means all.</param>
 /// <param name="LastUsed">Null if no use is recorded. After a failover, it can be up to 5 minutes early.</param>
 public sealed record TokenInfo(string Id, string Name, AccessLevel Level, DateTimeOffset Expires, string By, IReadOnlyList<string> Areas, DateTimeOffset? LastUsed = null);
+
+/// <summary>POST /api/v1/tokens/{id}/transfer.</summary>
+/// <param name="User">The local user who gets the token. The default is the caller.</param>
+public sealed record TokenTransfer(string? User = null);
 
 /// <summary>A token that was just made.</summary>
 /// <param name="Token">Its text, shown this once.</param>

@@ -31,7 +31,10 @@ public static class UserApi
         };
 
     public static Contract<Done> Delete =>
-        new(Group, "DELETE /people/{name}", Deletes, [PersonDelete], "Deletes a user.") { RestAlias = "/users/{name}" };
+        new(Group, "DELETE /people/{name}", Deletes, [PersonDelete], "Deletes a user and revokes their API tokens.")
+        {
+            RestAlias = "/users/{name}",
+        };
 
     public static Contract<IReadOnlyList<TokenInfo>> ListTokens => new(Group, "/tokens", "Lists API tokens.", Reveals);
 
@@ -39,6 +42,12 @@ public static class UserApi
         new(Group, "POST /tokens", Configures | Reveals, [], "Creates an API token. The secret is returned only once.")
         {
             ReadOnlyFieldsOf = typeof(TokenInfo),
+        };
+
+    public static Contract<TokenTransfer, Done> TransferToken =>
+        new(Group, "POST /tokens/{id}/transfer", Configures, [], "Gives an API token to another owner.")
+        {
+            Areas = ApiArea.Unlimited(ApiArea.People),
         };
 
     public static Contract<Done> RevokeToken =>

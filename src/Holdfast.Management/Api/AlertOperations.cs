@@ -4,6 +4,7 @@ using Holdfast.Contracts.History;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Hosting;
 using Holdfast.Management.Alerts;
+using Holdfast.Management.Link;
 using Holdfast.Management.Recoveries;
 using Holdfast.Management.Repository;
 using Holdfast.Management.Repository.Queries;
@@ -12,7 +13,8 @@ using static Holdfast.Management.Api.ListQueries;
 namespace Holdfast.Management.Api;
 
 /// <summary>Alerts, and what makes and carries them.</summary>
-internal sealed class AlertOperations(AlertService alerts, AlertDesk desk, RepositoryDatabase repository, FormatGuard format)
+internal sealed class AlertOperations(
+    AlertService alerts, AlertDesk desk, RepositoryDatabase repository, FormatGuard format, AuditClient audit)
 {
     private const int ChannelOptionsFormat = 4;
 
@@ -26,6 +28,8 @@ internal sealed class AlertOperations(AlertService alerts, AlertDesk desk, Repos
         AlertApi.Acknowledge.HandledBy(async (http, by, body) =>
         {
             await alerts.TellAsync(new AlertInput.Acknowledged(NodeApi.Part(http, "id"), by.Name, body.Comment), http.RequestAborted);
+            var alert = await FindAsync(NodeApi.Part(http, "id"), CancellationToken.None);
+            await audit.RecordAsync(by.Did($"acknowledged alert {alert.Id} ({alert.Rule}, {alert.Subject})"));
             return new Done($"Alert acknowledged by {by.Name}.");
         }),
         AlertApi.ListRules.HandledBy((_, _) => Task.FromResult<ImmutableArray<AlertRule>>([.. desk.Rules.Select(AlertDesk.Numbered).Select(alerts.Report().Annotate)])),

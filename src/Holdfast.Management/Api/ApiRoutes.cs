@@ -6,6 +6,7 @@ using Holdfast.Contracts;
 using Holdfast.Contracts.Http;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Hosting;
+using Holdfast.Management.Link;
 using Holdfast.Management.People;
 using Holdfast.Management.Settings;
 using Microsoft.AspNetCore.Builder;
@@ -15,8 +16,8 @@ using Microsoft.AspNetCore.Routing;
 namespace Holdfast.Management.Api;
 
 /// <summary>Routes requests to operations: who it is, whether they may, whether the change is theirs, and only then what they want.</summary>
-internal sealed class ApiRoutes(PeopleDesk people, RateLimits limits, Idempotency idempotency, ConnectionGuard connections,
-    SettingsDesk settings)
+internal sealed class ApiRoutes(PeopleDesk people, TokenService tokens, AuditClient audit, RateLimits limits,
+    Idempotency idempotency, ConnectionGuard connections, SettingsDesk settings)
 {
     public const string Base = "/api/v1";
     public const string SessionCookie = "holdfast-session";
@@ -51,10 +52,11 @@ internal sealed class ApiRoutes(PeopleDesk people, RateLimits limits, Idempotenc
 
     private async Task HandleAsync(HttpContext http, Operation operation)
     {
+        Person? person = null;
         try
         {
             TrustedProxies.Apply(http.Request.Headers, settings.Current.TrustedProxies);
-            var person = Find(http) ?? new Person("", AccessLevel.None, AddressOf(http));
+            person = await FindAsync(http) ?? new Person("", AccessLevel.None, AddressOf(http));
             limits.Require(person, operation);
             if (person.Level == AccessLevel.None) NodeApi.AllowBody(http, LongestOfNobody);
             // Above all the sign-in, which has no session yet: another site could sign somebody in as who they are not.
@@ -65,7 +67,9 @@ internal sealed class ApiRoutes(PeopleDesk people, RateLimits limits, Idempotenc
             if (operation.Changes && person.Session is { } session && !IsSame(http.Request.Headers[CsrfHeader].ToString(), session.Csrf))
                 throw new HoldfastException(ErrorKind.Forbidden, "session.csrf", $"The {CsrfHeader} header is missing or invalid.", "Set it to the csrf value returned by GET /api/v1/session.");
             await RequestFilter.ValidateAsync(http, operation);
-            await (operation is { Changes: false, StreamAnswer: not null, Level: > AccessLevel.None } ? connections.HandleAsync(http, operation, person, () => Find(http)) : idempotency.HandleAsync(http, operation, person));
+            await (operation is { Changes: false, StreamAnswer: not null, Level: > AccessLevel.None }
+                ? connections.HandleAsync(http, operation, person, () => FindAsync(http))
+                : idempotency.HandleAsync(http, operation, person));
         }
         catch (BadHttpRequestException broken) when (!http.Response.HasStarted)
         {
@@ -73,18 +77,33 @@ internal sealed class ApiRoutes(PeopleDesk people, RateLimits limits, Idempotenc
         }
         catch (HoldfastException problem) when (!http.Response.HasStarted)
         {
+            if (person is not null && IsAudited(problem, operation, http.Request))
+            {
+                var who = person.Level == AccessLevel.None ? "an unknown client" : person.Name;
+                await audit.RecordRefusalAsync(
+                    new(who, person.Address, $"{operation.Method} {http.Request.Path}"), problem);
+            }
+
             if (problem.Code == "session.missing") http.Response.Headers.WWWAuthenticate = "Bearer";
             await NodeApi.ProblemAsync(http, problem);
             if (problem.Code == RateLimits.Code) http.Response.Headers.RetryAfter = "1";
         }
     }
 
+    // A browser whose session has expired is no refused request.
+    private static bool IsAudited(HoldfastException refusal, Operation operation, HttpRequest request) =>
+        refusal.Kind == ErrorKind.Forbidden
+        || (refusal.Kind == ErrorKind.Conflict && operation is { Changes: true, Level: > AccessLevel.Viewer })
+        || (refusal.Code == "session.missing" && request.Headers.Authorization.Count > 0);
+
     /// <summary>Who asks: what a node's gate proved, a token, or a session.</summary>
-    private Person? Find(HttpContext http)
+    private async Task<Person?> FindAsync(HttpContext http)
     {
         var address = AddressOf(http);
         if (http.Request.Headers[CallerText.Header] is [{ } proven]) return CallerText.Parse(proven) is var (level, from, name) ? new Person(name, level, from) : null;
-        if (http.Request.Headers.Authorization.ToString() is var header && header.StartsWith(Bearer, StringComparison.OrdinalIgnoreCase)) return people.FindToken(header[Bearer.Length..].Trim(), address);
+        if (http.Request.Headers.Authorization.ToString() is var header
+            && header.StartsWith(Bearer, StringComparison.OrdinalIgnoreCase))
+            return await tokens.FindAsync(header[Bearer.Length..].Trim(), address, CancellationToken.None);
         return http.Request.Cookies[SessionCookie] is { Length: > 0 } secret ? people.FindSession(secret, address) : null;
     }
 

@@ -15,7 +15,12 @@ internal sealed class ConnectionGuard(TimeProvider time)
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(2);
 
     /// <param name="authenticate">Finds the caller again. The connection ends when the caller has lost the access.</param>
-    public async Task HandleAsync(HttpContext http, Operation operation, Person person, Func<Person?> authenticate)
+    public async Task HandleAsync(
+        HttpContext http,
+        Operation operation,
+        Person person,
+        Func<Task<Person?>> authenticate
+    )
     {
         if (operation.Contract.IsWebSocket && person.Session is { } session && !Offers(http, CsrfPrefix + session.Csrf))
             throw new HoldfastException(
@@ -28,11 +33,23 @@ internal sealed class ConnectionGuard(TimeProvider time)
         var handling = operation.Handle(http, person);
         while (await Task.WhenAny(handling, Task.Delay(CheckInterval, time, CancellationToken.None)) != handling)
         {
-            if (authenticate() is not { } current || current.Level < operation.Level)
+            if (!await HasAccessAsync())
                 http.Abort();
         }
 
         await handling;
+
+        async Task<bool> HasAccessAsync()
+        {
+            try
+            {
+                return (await authenticate())?.Level >= operation.Level;
+            }
+            catch (HoldfastException)
+            {
+                return false;
+            }
+        }
     }
 
     private static bool Offers(HttpContext http, string protocol) =>

@@ -2,13 +2,16 @@ using Holdfast.Cluster;
 using Holdfast.Contracts.Nodes;
 using Holdfast.Contracts.Users;
 using Holdfast.Hosting;
+using Holdfast.Management.Link;
 using Holdfast.Management.People;
 using Microsoft.AspNetCore.Http;
 
 namespace Holdfast.Management.Api;
 
 /// <summary>Signing in and out, people, and the tokens of programs.</summary>
-internal sealed class PeopleOperations(PeopleDesk desk, PeopleStore store, LocalSignIn signIn, SecondFactors factors)
+internal sealed class PeopleOperations(
+    PeopleDesk desk, TokenService tokens, PeopleStore store, LocalSignIn signIn, SecondFactors factors,
+    AuditClient audit)
 {
     /// <summary>Every one of them.</summary>
     public IEnumerable<Operation> All() =>
@@ -24,34 +27,50 @@ internal sealed class PeopleOperations(PeopleDesk desk, PeopleStore store, Local
         UserApi.List.HandledBy((_, _) =>
             Task.FromResult<IReadOnlyList<PersonInfo>>([.. desk.List().Select(person => new PersonInfo(person.Name, person.Level, person.OneTime, person.Disabled, desk.HasSecondFactor(person.Name)))])),
         UserApi.Put.HandledBy(async (http, by, put) =>
-            new PersonDone($"User {NodeApi.Part(http, "name")} saved.{(put.Disabled == true ? RemainingTokens(http) : "")}", await desk.PutAsync(NodeApi.Part(http, "name"), put, by, http.RequestAborted))),
+        {
+            var name = NodeApi.Part(http, "name");
+            var disables = put.Disabled == true && desk.Find(name) is { Disabled: false };
+            var message = $"User {name} saved.{(disables ? desk.DescribeEndingTokens(name) : "")}";
+            return new PersonDone(message, await desk.PutAsync(name, put, by, http.RequestAborted));
+        }),
         UserApi.Delete.HandledBy(async (http, by) =>
         {
-            await desk.RemoveAsync(NodeApi.Part(http, "name"), by, http.RequestAborted);
-            return $"User {NodeApi.Part(http, "name")} deleted and signed out.{RemainingTokens(http)}";
+            var name = NodeApi.Part(http, "name");
+            var message = $"User {name} deleted and signed out.{desk.DescribeEndingTokens(name)}";
+            await desk.RemoveAsync(name, by, http.RequestAborted);
+            return message;
         }),
-        SecondFactorApi.Enroll.HandledBy((http, nobody, asked) => signIn.EnrollAsync(asked, nobody.Address, http.RequestAborted)),
+        SecondFactorApi.Enroll.HandledBy((http, nobody, asked) =>
+            AuditFailureAsync(asked.Name, nobody, signIn.EnrollAsync(asked, nobody.Address, http.RequestAborted))),
         SecondFactorApi.GetPolicy.HandledBy((_, _) => Task.FromResult(new SecondFactorPolicy(store.Current.SignIn.RequireSecondFactor))),
         SecondFactorApi.PutPolicy.HandledBy(async (http, by, policy) => new Done(await factors.SetRequiredAsync(policy.Required, by, http.RequestAborted))),
         SecondFactorApi.Reset.HandledBy((http, by) => factors.ResetAsync(NodeApi.Part(http, "name"), by, http.RequestAborted)),
-        UserApi.ListTokens.HandledBy((_, _) => Task.FromResult<IReadOnlyList<TokenInfo>>([.. desk.Tokens().Select(Describe)])),
-        UserApi.CreateToken.HandledBy(async (http, by, asked) =>
-        {
-            var (token, text) = await desk.MakeTokenAsync(asked, by, http.RequestAborted);
-            return new TokenMade(Describe(token), text);
-        }),
+        UserApi.ListTokens.HandledBy((http, _) => tokens.ListAsync(http.RequestAborted)),
+        UserApi.CreateToken.HandledBy((http, by, asked) => tokens.CreateAsync(asked, by, http.RequestAborted)),
+        UserApi.TransferToken.HandledBy(async (http, by, asked) =>
+            new Done(await tokens.TransferAsync(NodeApi.Part(http, "id"), asked.User, by, http.RequestAborted))),
         UserApi.RevokeToken.HandledBy(async (http, by) =>
         {
-            await desk.RemoveTokenAsync(NodeApi.Part(http, "id"), by, http.RequestAborted);
+            await tokens.RevokeAsync(NodeApi.Part(http, "id"), by, http.RequestAborted);
             return "Token revoked.";
         }),
     ];
 
-    private string RemainingTokens(HttpContext http) =>
-        desk.Tokens().Where(token => token.By == NodeApi.Part(http, "name")).Select(token => token.Name).ToList() is [_, ..] names
-            ? $" Their API tokens stay valid until you revoke them: {string.Join(", ", names)}." : "";
-
-    private TokenInfo Describe(TokenRecord token) => new(token.Id, token.Name, token.Level, token.Expires, token.By, token.Areas, desk.LastUseOf(token));
+    private async Task<T> AuditFailureAsync<T>(string name, Person nobody, Task<T> attempt)
+    {
+        try
+        {
+            return await attempt;
+        }
+        catch (HoldfastException refusal)
+            when (refusal.Code is "session.refused" or "session.code-refused" or "session.too-many-attempts")
+        {
+            // A name that is no user's may be a password in the wrong field.
+            var who = desk.Find(UserName.Normalize(name))?.Name ?? "an unknown user";
+            await audit.RecordRefusalAsync(new(who, nobody.Address, "sign-in"), refusal);
+            throw;
+        }
+    }
 
     private SessionInfo Describe(Person person)
     {
@@ -63,7 +82,8 @@ internal sealed class PeopleOperations(PeopleDesk desk, PeopleStore store, Local
     private async Task<SessionInfo> SignInAsync(HttpContext http, Person nobody, SignIn asked)
     {
         if (string.IsNullOrEmpty(asked.Name) || string.IsNullOrEmpty(asked.Password)) throw new HoldfastException(ErrorKind.Invalid, "session.incomplete", "The user name or password is missing.", "Enter both.");
-        var (person, secret, recoveryCodes) = await signIn.SignInAsync(asked, nobody.Address, http.RequestAborted);
+        var (person, secret, recoveryCodes) =
+            await AuditFailureAsync(asked.Name, nobody, signIn.SignInAsync(asked, nobody.Address, http.RequestAborted));
         ApiRoutes.SetSessionCookie(http, secret, person.Session!.Expires);
         return Describe(person) with { RecoveryCodes = recoveryCodes };
     }

@@ -152,7 +152,7 @@ internal sealed partial class ApprovalDesk(
     {
         try
         {
-            await store.ChangeAsync(over.Id, _ => over, null, CancellationToken.None);
+            await store.ChangeAsync(over.Id, _ => over, ApprovalRules.AuditOf(over), CancellationToken.None);
             _unwritten.TryRemove(over.Id, out _);
         }
         catch (HoldfastException notNow)

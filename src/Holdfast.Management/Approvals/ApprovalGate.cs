@@ -3,6 +3,7 @@ using Holdfast.Configuration.Secrets;
 using Holdfast.Contracts;
 using Holdfast.Contracts.Approvals;
 using Holdfast.Contracts.Settings;
+using Holdfast.Contracts.Users;
 using Holdfast.Hosting;
 using Holdfast.Management.Api;
 using Holdfast.Management.People;
@@ -46,7 +47,7 @@ internal sealed class ApprovalGate(ApprovalDesk desk, RequestJudge judge, Func<S
 
     // The service runs as the agent's account: root, except under 'holdfast dev'.
     public static bool IsExempt(Person by) =>
-        by.IsOnNode && (by.Name == "user root" || by.Name == $"user {Environment.UserName}");
+        by.IsOnNode && TokenCreators.HasFullAccess(by.Name);
 
     private static string? ReasonOf(HttpContext http)
     {

@@ -1,6 +1,9 @@
 using Holdfast.Cluster;
 using Holdfast.Cluster.Access;
+using Holdfast.Configuration.Secrets;
 using Holdfast.Contracts.Approvals;
+using Holdfast.Contracts.Formatting;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Management.People;
 
 namespace Holdfast.Management.Approvals;
@@ -36,6 +39,13 @@ internal static class ApprovalRules
     /// <summary>What came of it. What was asked is kept as its digest only.</summary>
     public static Approval Over(Approval approval, ApprovalState state, int? status, string outcome) =>
         approval with { State = state, Status = status, Outcome = outcome, Request = approval.Request with { Body = [] } };
+
+    /// <summary>The audit entry for what came of an approved request.</summary>
+    public static DocumentAudit AuditOf(Approval over) => new(
+        over.AskedBy, over.Address, $"{over.What} ({over.Id}), approved by {over.DecidedBy}",
+        over.State == ApprovalState.Done
+            ? "done"
+            : $"{Phrases.Word(over.State)}: {SecretText.Mask(over.Outcome ?? "")}");
 
     /// <summary>What an owner of the service does with what an earlier one began and did not finish.</summary>
     /// <param name="act">The act; null of one that this build does not know.</param>

@@ -177,7 +177,7 @@ internal sealed class ServiceParts : IAsyncDisposable
             .. new CoverageOperations(coverage, topology, acceptances, policies, vaults, settings, _repository, format,
                 time).All(),
             .. new EditorOperations(agent, machines, format, time).All(),
-            .. new AlertOperations(_alerts, alertDesk, _repository, format).All(),
+            .. new AlertOperations(_alerts, alertDesk, _repository, format, _signIn.Audit).All(),
             .. new ReportOperations(reportBuilder, reportStore, mailer, format, time).All(),
             .. new SettingsOperations(settings, _repository, new DatabaseTest(time), format).All(),
             .. new Declarations.ConfigurationOperations(
@@ -185,7 +185,8 @@ internal sealed class ServiceParts : IAsyncDisposable
             .. new ApprovalOperations(_approvals, () => settings.Current.SecondPerson, time).All(),
         ]);
         Operations = [.. operations.Select(gate.Guard).Select(operation => operation.Masked())];
-        Routes = new ApiRoutes(people, limits, new Idempotency(_repository), new ConnectionGuard(time), settings);
+        Routes = new ApiRoutes(people, _signIn.Tokens, _signIn.Audit, limits, new Idempotency(_repository),
+            new ConnectionGuard(time), settings);
         Metrics = new MetricsText(_follower, _alerts, compliance, coverage, _repository, _collector, syncWatch, databaseWatch, fleetWatch, history, options,
             [
                 new VaultMetrics(vaults, probes, _capacity).Write, _reports.WriteMetrics,

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Holdfast.Cluster.Access;
+using Holdfast.Contracts.Users;
 
 namespace Holdfast.Management.People;
 
@@ -44,10 +45,19 @@ internal static class Identities
         };
     }
 
-    /// <summary>A local user's token keeps its level. An SSO user's token never has more than its creator.</summary>
-    public static Person? OfToken(PeopleRecord people, TokenRecord token, string address)
+    /// <summary>The access that a token's owner has now.</summary>
+    public static AccessLevel OwnerLevelOf(PeopleRecord people, TokenRecord token, AccessRecord grants) =>
+        TokenCreators.HasFullAccess(token.By) ? AccessLevel.Admin
+        : token.Certificate is { } subject ? grants.LevelOf(subject)
+        : TokenCreators.DependsOnGrant(token.By) ? TokenCreators.GrantedLevelOf(token.By, grants)
+        : LevelOf(people, token.By);
+
+    /// <summary>Whether a stored token keeps a level of its own until the upgrade is finished.</summary>
+    public static bool PredatesOwnerLimit(TokenRecord token) => !token.FollowsOwner && !IsSso(token.By);
+
+    /// <param name="level">The access that the token has now.</param>
+    public static Person? OfToken(PeopleRecord people, TokenRecord token, AccessLevel level, string address)
     {
-        var level = IsSso(token.By) && LevelOf(people, token.By) is var own && own < token.Level ? own : token.Level;
         if (level == AccessLevel.None)
             return null;
         return new Person($"token {token.Name}", level, address, Behind: token.By)

@@ -39,7 +39,7 @@ internal sealed class LocalSignIn(
         var user = await VerifyPasswordAsync(request.Name, request.Password, address, cancellationToken);
         var (self, state) = (new Person(user.Name, user.Level, address), store.Current.SignIn);
         var factor = state.FactorOf(user.Name);
-        RequireNewPassword(user, request.NewPassword);
+        RequireNewPassword(user, request);
         SecondFactorRules.RequireComplete(request, factor is not null, state.RequireSecondFactor);
         var enrolled = request.NewCode is { } newCode ? enrollments.Confirm(user.Name, newCode) : null;
         var seed = factor is null ? null : await VerifyCodeAsync(factor, request.Code!, self, cancellationToken);
@@ -131,9 +131,16 @@ internal sealed class LocalSignIn(
         );
     }
 
-    private static void RequireNewPassword(PersonRecord user, string? newPassword)
+    private static void RequireNewPassword(PersonRecord user, SignIn request)
     {
-        if (newPassword is not null)
+        if (user.OneTime && request.NewPassword == request.Password)
+            throw new HoldfastException(
+                ErrorKind.Invalid,
+                "person.invalid",
+                "newPassword: cannot be the one-time password, which its issuer knows.",
+                "Choose another password."
+            );
+        if (request.NewPassword is { } newPassword)
             PeopleDesk.RequirePassword(newPassword);
         else if (user.OneTime)
             throw new HoldfastException(

@@ -1,20 +1,19 @@
 using Holdfast.Cluster;
 using Holdfast.Cluster.Access;
-using Holdfast.Cluster.Naming;
+using Holdfast.Contracts.Formatting;
 using Holdfast.Contracts.Settings;
 using Holdfast.Contracts.Users;
-using Holdfast.Management.Link;
 using Holdfast.Management.Recoveries;
 
 namespace Holdfast.Management.People;
 
-/// <summary>Local users and the tokens of programs.</summary>
-internal sealed class PeopleDesk(PeopleStore store, SessionStore sessions, SignInThrottle throttle, SignInSecrets secrets, TokenUsage usage, Func<ManagementSettings> settings,
-    FormatGuard format, TimeProvider time)
+/// <summary>Local users.</summary>
+internal sealed class PeopleDesk(
+    PeopleStore store, SessionStore sessions, SignInThrottle throttle, SignInSecrets secrets,
+    Func<ManagementSettings> settings, FormatGuard format)
 {
     private const int ShortestPassword = 12;
     private const int LongestPassword = 200;
-    private const int MostTokens = 200;
 
     private PeopleRecord People => store.Current;
 
@@ -27,8 +26,11 @@ internal sealed class PeopleDesk(PeopleStore store, SessionStore sessions, SignI
     /// <summary>How many accounts there are that could approve what somebody asks for.</summary>
     public int ApproversBeside(Person asker) => People.People.Select(person => person.Name).Concat(People.SignIn.SsoUsers.Select(user => user.Id)).Count(other => LevelOf(other) == AccessLevel.Admin && !asker.Is(other));
 
-    /// <summary>Every token.</summary>
-    public IReadOnlyList<TokenRecord> Tokens() => [.. People.Tokens.OrderBy(token => token.Name, StringComparer.Ordinal)];
+    /// <summary>A sentence, after a space, about the tokens that end if a user is deleted or disabled.</summary>
+    public string DescribeEndingTokens(string name) =>
+        People.Tokens.Where(token => token.By == name).Select(token => token.Name).ToList() is [_, ..] names
+            ? $" Their API tokens are revoked: {string.Join(", ", names)}."
+            : "";
 
     /// <summary>The access that a local or SSO user has now.</summary>
     public AccessLevel LevelOf(string principal) => Identities.LevelOf(People, principal);
@@ -36,20 +38,8 @@ internal sealed class PeopleDesk(PeopleStore store, SessionStore sessions, SignI
     /// <summary>Whether a local user has a second factor.</summary>
     public bool HasSecondFactor(string name) => People.SignIn.FactorOf(name) is not null;
 
-    /// <summary>When a token was last used; null if no use is recorded.</summary>
-    public DateTimeOffset? LastUseOf(TokenRecord token) => usage.LastUseOf(token.Id);
-
     /// <summary>Who a cookie's secret belongs to; null when to nobody.</summary>
     public Person? FindSession(string secret, string address) => sessions.Find(secret) is { } session ? Identities.OfSession(People, session, address) : null;
-
-    /// <summary>Who a token's text belongs to; null when to nobody. Counts as a use of the token.</summary>
-    public Person? FindToken(string text, string address)
-    {
-        var (hash, people, now) = (Secrets.HashOf(text), People, time.GetUtcNow());
-        if (people.Tokens.FirstOrDefault(token => token.Has(hash) && token.Expires > now) is not { } token || Identities.OfToken(people, token, address) is not { } person) return null;
-        usage.Record(token.Id, now);
-        return person;
-    }
 
     /// <summary>Ends a session.</summary>
     public Task SignOutAsync(Person person, CancellationToken cancellationToken) =>
@@ -69,20 +59,26 @@ internal sealed class PeopleDesk(PeopleStore store, SessionStore sessions, SignI
         if (People.Find(name) is null && put is { Password: null, OneTimePassword: false }) throw Invalid("password", "is required unless oneTimePassword is set.");
         var oneTime = put.OneTimePassword ? Secrets.MakePassword() : null;
         var hash = (oneTime ?? put.Password) is { } password ? PasswordHash.Make(password) : null;
+        PersonRecord Changed(PersonRecord? known) => new(
+            name, put.Level ?? known?.Level ?? AccessLevel.Viewer, hash ?? known!.Password,
+            hash is null ? known!.OneTime : oneTime is not null, put.Disabled ?? known?.Disabled ?? false,
+            hash is null ? known!.PasswordBy : by.Principal);
         await store.ChangeAsync(
             people =>
             {
-                var known = people.Find(name);
-                var next = people.With(new PersonRecord(name, put.Level ?? known?.Level ?? AccessLevel.Viewer, hash ?? known!.Password, hash is null ? known!.OneTime : oneTime is not null, put.Disabled ?? known?.Disabled ?? false, hash is null ? known!.PasswordBy : by.Principal));
+                var next = UserChanges.Save(people, Changed(people.Find(name)));
                 RequireAdmins(people, next);
                 return next;
-            }, $"set user {name}", by, cancellationToken);
+            }, UserChanges.Describe(People.Find(name), Changed(People.Find(name))), by, cancellationToken);
         if (hash is not null) throttle.Forget(name); // Nobody guessed at the new one yet.
         await sessions.EndAllAsync(name, by, cancellationToken);
         return oneTime;
     }
 
-    /// <summary>Removes a person, their second factor and their sessions. A link to an SSO user stays, so that a new account of this name is no second person.</summary>
+    /// <summary>
+    /// Removes a person, their second factor, tokens and sessions. A link to an SSO user stays, so that a new account
+    /// of this name is no second person.
+    /// </summary>
     /// <exception cref="HoldfastException">Codes <c>person.not-found</c>, <c>person.last-admin</c>.</exception>
     public async Task RemoveAsync(string name, Person by, CancellationToken cancellationToken)
     {
@@ -93,39 +89,14 @@ internal sealed class PeopleDesk(PeopleStore store, SessionStore sessions, SignI
                 factor = people.SignIn.FactorOf(name);
                 if (people.Find(name) is null) throw new HoldfastException(ErrorKind.NotFound, "person.not-found",
                     $"User {name} does not exist.", "See 'holdfast user list'.");
-                var next = people with { People = people.People.RemoveAll(person => person.Name == name), SignIn = people.SignIn.WithFactor(name, null) };
+                var next = UserChanges.Delete(people, name);
                 RequireAdmins(people, next);
                 return next;
-            }, $"removed user {name}", by, cancellationToken);
+            }, $"removed user {name} ({Phrases.Word(People.Find(name)?.Level ?? AccessLevel.None)})",
+            by, cancellationToken);
         if (factor is not null) await secrets.DeleteAsync(SignInSecrets.NameOfSeed(factor.Id), cancellationToken);
         await sessions.EndAllAsync(name, by, cancellationToken);
     }
-
-    /// <summary>Makes a token.</summary>
-    /// <returns>The token, and its text, which is shown this once.</returns>
-    /// <exception cref="HoldfastException">Code <c>token.invalid</c>.</exception>
-    public async Task<(TokenRecord Token, string Text)> MakeTokenAsync(TokenAsked asked, Person by, CancellationToken cancellationToken)
-    {
-        var now = time.GetUtcNow();
-        if (!EntityName.IsValid(asked.Name)) throw new HoldfastException(ErrorKind.Invalid, "token.invalid", $"name: '{asked.Name}' is not a valid name.", "Use lower-case letters, digits and hyphens.");
-        if (asked.Level is AccessLevel.None || asked.Level > by.Level) throw new HoldfastException(ErrorKind.Invalid, "token.invalid", "level: cannot be none or higher than your own.", "Choose viewer, operator or admin, up to your own.");
-        var expires = TokenExpiry.Of(asked.Expires, settings().Sessions.LongestTokenDays, People.SignIn.FindSsoUser(by.Principal), now);
-        var areas = TokenAreas.Of(asked.Areas, by);
-        var text = "hf_" + Secrets.Make();
-        var token = new TokenRecord(Guid.NewGuid().ToString("N")[..12], asked.Name, asked.Level, TokenRecord.HashOf(Secrets.HashOf(text), areas), expires, by.Principal) { Areas = areas, Created = now };
-        await store.ChangeAsync(
-            people => people.Tokens.RemoveAll(other => other.Expires <= now && !AgentClock.IsInDoubt(time)) is var valid && valid.Length >= MostTokens ? throw new HoldfastException(ErrorKind.Conflict, "token.too-many", $"The limit of {MostTokens} tokens is reached.", "Revoke unused tokens.")
-                : people with { Tokens = valid.Add(token) },
-            $"created token {asked.Name} ({string.Join(", ", (string[])[asked.Level.ToString().ToLowerInvariant(), .. areas])})", by, cancellationToken);
-        return (token, text);
-    }
-
-    /// <summary>Takes a token back.</summary>
-    /// <exception cref="HoldfastException">Code <c>token.not-found</c>.</exception>
-    public Task RemoveTokenAsync(string id, Person by, CancellationToken cancellationToken) => store.ChangeAsync(
-        people => people.Tokens.Any(token => token.Id == id) ? people with { Tokens = people.Tokens.RemoveAll(token => token.Id == id) }
-            : throw new HoldfastException(ErrorKind.NotFound, "token.not-found", $"Token {id} does not exist.", "List tokens with GET /api/v1/tokens."),
-        $"revoked token {id} ({People.Tokens.FirstOrDefault(token => token.Id == id)?.Name})", by, cancellationToken);
 
     /// <summary>Validates a new password.</summary>
     /// <exception cref="HoldfastException">Code <c>person.invalid</c>.</exception>

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Holdfast.Cluster.Access;
+using Holdfast.Contracts.Users;
 
 namespace Holdfast.Management.People;
 
@@ -46,6 +47,12 @@ internal sealed record TokenRecord(string Id, string Name, AccessLevel Level, st
 
     /// <summary>Gets when it was created; null if an earlier release wrote it.</summary>
     public DateTimeOffset? Created { get; init; }
+
+    /// <summary>Gets whether its owner limits it even before <see cref="TokenCreators.SinceFormat"/>.</summary>
+    public bool FollowsOwner { get; init; }
+
+    /// <summary>Gets the grant of the certificate that owns it, because labels can be reused.</summary>
+    public string? Certificate { get; init; }
 
     /// <summary>The hash of a token.</summary>
     /// <param name="hash">Of its secret.</param>

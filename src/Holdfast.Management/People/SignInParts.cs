@@ -29,22 +29,28 @@ internal sealed class SignInParts : IDisposable
         var secrets = new SignInSecrets(agent, loggers.CreateLogger<SignInSecrets>());
         _alerts = new SignInAlerts(time);
         _watch = new SignInWatch(store, usage, _provider, format, time, loggers.CreateLogger<SignInWatch>());
-        People = new PeopleDesk(store, sessions, throttle, secrets, usage, settings, format, time);
+        People = new PeopleDesk(store, sessions, throttle, secrets, settings, format);
+        Tokens = new TokenService(agent, store, usage, settings, format, time);
+        Audit = new AuditClient(agent, loggers.CreateLogger<AuditClient>());
 
         var enrollments = new Enrollments(cluster, time);
         var local = new LocalSignIn(store, sessions, throttle, secrets, enrollments, _alerts, format, time);
         var factors = new SecondFactors(store, sessions, throttle, secrets, _alerts, format);
         var flow = new OidcFlow(_provider, loggers);
-        var sso = new SsoSignIn(store, sessions, secrets, flow, time, loggers.CreateLogger<SsoSignIn>());
+        var sso = new SsoSignIn(store, sessions, secrets, flow, Audit, time, loggers.CreateLogger<SsoSignIn>());
         var administration = new SsoAdministration(store, sessions, secrets, _provider, format);
         Operations =
         [
-            .. new PeopleOperations(People, store, local, factors).All(),
+            .. new PeopleOperations(People, Tokens, store, local, factors, Audit).All(),
             .. new SsoOperations(store, sso, administration).All(),
         ];
     }
 
     public PeopleDesk People { get; }
+
+    public TokenService Tokens { get; }
+
+    public AuditClient Audit { get; }
 
     public IReadOnlyList<Operation> Operations { get; }
 

@@ -16,13 +16,14 @@ internal static class ApiTokenCommands
     public static VerbGroup Create() =>
         new(
             "token",
-            "Create, list and revoke API tokens.",
+            "Create, list, transfer and revoke API tokens.",
             "holdfast token create ci --level operator",
             "holdfast token list"
         )
         {
             Add(),
             List(),
+            Transfer(),
             Revoke(),
         };
 
@@ -99,7 +100,7 @@ internal static class ApiTokenCommands
         }
 
         var now = run.Surroundings.Time.GetUtcNow();
-        var table = new TextTable("ID", "NAME", "LEVEL", "AREAS", "EXPIRES", "LAST USED", "CREATED BY");
+        var table = new TextTable("ID", "NAME", "LEVEL", "AREAS", "EXPIRES", "LAST USED", "OWNER");
         foreach (var token in tokens)
             table.Row(
                 token.Id,
@@ -113,9 +114,36 @@ internal static class ApiTokenCommands
         table.Write(run.Report.Out, run.Report.Palette, run.Report.Width);
     }
 
+    private static Argument<string> Token() =>
+        new("TOKEN") { Description = "The token's ID, or its name if that is unique." };
+
+    private static Verb Transfer()
+    {
+        var (token, user) = (
+            Token(),
+            Arguments.Text("--to", "The new owner, a local user. The default is you.", "USER")
+        );
+        return new Verb(
+            "transfer",
+            "Give an API token to another owner, so that it outlasts its present owner's access.",
+            "holdfast token transfer ci --to anna"
+        )
+        {
+            token,
+            user,
+        }.Does(
+            async (run, cancellationToken) =>
+            {
+                var found = Find(await run.Agent.CallAsync(UserApi.ListTokens, cancellationToken), run.Get(token));
+                var call = UserApi.TransferToken.At(found.Id);
+                run.Report.Done(await run.Agent.CallAsync(call, new TokenTransfer(run.Get(user)), cancellationToken));
+            }
+        );
+    }
+
     private static Verb Revoke()
     {
-        var token = new Argument<string>("TOKEN") { Description = "The token's ID, or its name if that is unique." };
+        var token = Token();
         var yes = Confirmation.Option();
         return new Verb(
             "revoke",
@@ -135,7 +163,8 @@ internal static class ApiTokenCommands
                     {
                         DryRun.Show(
                             run,
-                            $"Would revoke {Phrases.Word(found.Level)} token {found.Name} ({found.Id}), created by {found.By}."
+                            $"Would revoke {Phrases.Word(found.Level)} token {found.Name} ({found.Id}), "
+                                + $"owned by {found.By}."
                         );
                         return;
                     }

@@ -53,7 +53,7 @@ internal static class UserCommands
     private static Verb Delete()
     {
         var (name, yes) = (Name(), Confirmation.Option());
-        return new Verb("delete", "Delete a local user. Their API tokens stay valid.", "holdfast user delete anna")
+        return new Verb("delete", "Delete a local user and revoke their API tokens.", "holdfast user delete anna")
         {
             name,
             yes,
@@ -61,7 +61,7 @@ internal static class UserCommands
             .Destructive(
                 async (run, stop) =>
                     (await run.Agent.CallAsync(UserApi.List, stop)).Any(user => user.Name == NameOf(run))
-                        ? [$"Would delete user {NameOf(run)} and end their sessions. Their API tokens stay valid."]
+                        ? [$"Would delete user {NameOf(run)} and end their sessions.{await TokensAsync(run, stop)}"]
                         : throw new HoldfastException(
                             ErrorKind.NotFound,
                             "person.not-found",
@@ -72,12 +72,19 @@ internal static class UserCommands
             .Does(
                 async (run, stop) =>
                 {
-                    Confirmation.Ask(run, yes, $"Delete user {NameOf(run)}? Their API tokens stay valid.");
+                    Confirmation.Ask(run, yes, $"Delete user {NameOf(run)}?{await TokensAsync(run, stop)}");
                     run.Report.Done(await run.Agent.CallAsync(UserApi.Delete.At(NameOf(run)), stop));
                 }
             );
 
         string NameOf(Invocation run) => UserName.Normalize(run.Get(name));
+
+        async Task<string> TokensAsync(Invocation run, CancellationToken stop) =>
+            (await run.Agent.CallAsync(UserApi.ListTokens, stop)).Where(token => token.By == NameOf(run)).ToList()
+                is [_, ..] tokens
+                ? $" That revokes their API tokens: {string.Join(", ", tokens.Select(token => token.Name))}. "
+                    + "To keep one, first run 'holdfast token transfer'."
+                : "";
     }
 
     private static Argument<string> Name() => new("NAME") { Description = "The user name." };

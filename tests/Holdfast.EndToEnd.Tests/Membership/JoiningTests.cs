@@ -45,6 +45,21 @@ public sealed class JoiningTests(TwoNodesAndSpare lab) : IClassFixture<TwoNodesA
     }
 
     [ClusterFact]
+    public async Task A_revoked_token_admits_nobody()
+    {
+        var token = await Cluster.TokenAsync(A);
+        var id = token.Split('.')[1];
+        Assert.Contains(id, await Cluster.CommandAsync(A, "cluster", "token", "--list"), StringComparison.Ordinal);
+
+        await Cluster.CommandAsync(A, "cluster", "token", "--revoke", token);
+
+        await Cluster.RefusedAsync(C, 6, "token.unknown", "node", "join", "--token", token, "--address", C.Address);
+        Assert.DoesNotContain(id, await Cluster.CommandAsync(A, "cluster", "token", "--list"));
+        Assert.DoesNotContain(token, await Cluster.CommandAsync(A, "audit"));
+        await RequireNothingDoneAsync();
+    }
+
+    [ClusterFact]
     public async Task A_join_that_broke_off_is_repeated_with_its_token_by_the_same_machine_only()
     {
         var token = await Cluster.TokenAsync(A);

@@ -47,7 +47,7 @@ public sealed class IdentityTests
         foreach (var (own, other) in ((string, string)[])[("anna", User().Id), (User().Id, "anna")])
         {
             Assert.True(Identities.OfSession(people, new("h", own, "c", Now), "")!.Is(other));
-            Assert.True(Identities.OfToken(people, Token(own), "")!.Is(other));
+            Assert.True(Identities.OfToken(people, Token(own), Admin, "")!.Is(other));
             Assert.False(Identities.OfSession(World("ops"), new("h", own, "c", Now), "")!.Is(other));
         }
     }
@@ -63,11 +63,33 @@ public sealed class IdentityTests
     }
 
     [Fact]
-    public void The_token_of_an_SSO_user_never_has_more_access_than_the_user()
+    public void A_token_is_limited_by_its_owner()
     {
-        Assert.Equal(Viewer, Identities.OfToken(World("all"), Token(User().Id), "")!.Level);
-        Assert.Null(Identities.OfToken(World("other"), Token(User().Id), ""));
-        Assert.Equal(Admin, Identities.OfToken(World("all"), Token("deleted"), "")!.Level);
+        Assert.Equal(Viewer, Identities.OwnerLevelOf(World("all"), Token(User().Id), AccessRecord.Empty));
+        Assert.Equal(None, Identities.OwnerLevelOf(World("other"), Token(User().Id), AccessRecord.Empty));
+        Assert.Equal(None, Identities.OwnerLevelOf(World("all"), Token("deleted"), AccessRecord.Empty));
+        Assert.Equal(Admin, Identities.OwnerLevelOf(World("all"), Token("user root"), AccessRecord.Empty));
+        Assert.Null(Identities.OfToken(World("all"), Token("deleted"), None, ""));
+    }
+
+    [Theory]
+    [InlineData("user daemon", "user:daemon", null)]
+    [InlineData("user daemon", "group:daemon", null)]
+    [InlineData("certificate ci", "certificate:ab12", "ci")]
+    public void The_token_of_a_granted_account_follows_the_grant(string owner, string subject, string? label)
+    {
+        var grants = AccessRecord.Empty.With(new AccessGrant(subject, Operator, label));
+
+        Assert.Equal(Operator, Identities.OwnerLevelOf(World("all"), Token(owner), grants));
+        Assert.Equal(None, Identities.OwnerLevelOf(World("all"), Token(owner), AccessRecord.Empty));
+    }
+
+    [Fact]
+    public void A_new_user_with_an_old_name_inherits_no_token()
+    {
+        var people = UserChanges.Save(new() { Tokens = [Token("anna")] }, Anna);
+
+        Assert.Equal(None, Identities.OwnerLevelOf(people, people.Tokens.Single(), AccessRecord.Empty));
     }
 
     [Fact]

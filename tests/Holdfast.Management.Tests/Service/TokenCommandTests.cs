@@ -39,21 +39,93 @@ public sealed class TokenCommandTests(DevService dev) : IClassFixture<DevService
     }
 
     [Fact]
-    public async Task Deleting_a_user_names_the_tokens_that_stay_valid()
+    public async Task A_token_has_no_more_rights_than_its_owner_has_now()
     {
-        await dev.Admin.PutAsync("people/leaver", new { level = "admin", password = DevService.AdminPassword });
-        using var leaver = new ApiClient(dev.Address);
-        await leaver.SignInAsync("leaver", DevService.AdminPassword);
-        using var script = dev.ClientOf(
-            (await leaver.PostAsync("tokens", new { name = "left", level = "viewer" })).Field("token")
+        using var script = await TokenOfAsync("lowered", "hers");
+        await script.GetAsync("people");
+
+        await dev.Admin.PutAsync("people/lowered", new { level = "viewer" });
+
+        var (status, _) = await script.RefusedAsync(HttpMethod.Put, "people/lowered", new { level = "admin" });
+        Assert.Equal(HttpStatusCode.Forbidden, status);
+        await script.GetAsync("roles");
+        Assert.Contains("set user lowered (level admin to viewer)", await dev.RunAsync(0, ["audit"]));
+    }
+
+    [Theory]
+    [InlineData("disable")]
+    [InlineData("delete")]
+    public async Task Removing_a_user_ends_the_tokens_that_were_not_transferred(string how)
+    {
+        using var ended = await TokenOfAsync($"to-{how}", $"ended-{how}");
+        using var kept = await TokenOfAsync($"to-{how}", $"kept-{how}");
+        await dev.RunAsync(0, ["token", "transfer", $"kept-{how}", "--to", "admin"]);
+
+        using var response = await (
+            how == "delete"
+                ? dev.Admin.SendAsync(HttpMethod.Delete, $"people/to-{how}")
+                : dev.Admin.SendAsync(HttpMethod.Put, $"people/to-{how}", new { disabled = true })
+        );
+        Assert.Contains($"ended-{how}", await response.Content.ReadAsStringAsync());
+        await dev.Admin.PutAsync(
+            $"people/to-{how}",
+            new
+            {
+                level = "admin",
+                password = DevService.AdminPassword,
+                disabled = false,
+            }
         );
 
-        var disabled = await dev.Admin.PutAsync("people/leaver", new { disabled = true });
-        using var response = await dev.Admin.SendAsync(HttpMethod.Delete, "people/leaver");
+        Assert.Equal(HttpStatusCode.Unauthorized, (await ended.RefusedAsync(HttpMethod.Get, "roles")).Status);
+        await kept.GetAsync("people");
+    }
 
-        Assert.EndsWith("revoke them: left.", disabled.Field("message"));
-        Assert.Contains("stay valid until you revoke them: left.", await response.Content.ReadAsStringAsync());
-        await script.GetAsync("session");
+    [Fact]
+    public async Task A_token_is_not_transferred_to_a_user_with_less_access()
+    {
+        await dev.Admin.PutAsync("people/reader", new { level = "viewer", password = DevService.AdminPassword });
+        await dev.RunAsync(0, ["token", "create", "strong", "--level", "admin"]);
+
+        Assert.Contains("lacks the admin", await dev.RunAsync(2, ["token", "transfer", "strong", "--to", "reader"]));
+        Assert.Contains("not a local user", await dev.RunAsync(2, ["token", "transfer", "strong", "--to", "nobody"]));
+    }
+
+    [Fact]
+    public async Task A_one_time_password_cannot_become_the_password()
+    {
+        var created = await dev.RunAsync(0, ["user", "add", "newcomer", "--level", "viewer", "--json"]);
+        var password = JsonElement.Parse(created).Field("oneTimePassword");
+        using var client = new ApiClient(dev.Address);
+
+        var body = new
+        {
+            name = "newcomer",
+            password,
+            newPassword = password,
+        };
+
+        Assert.Equal(HttpStatusCode.BadRequest, (await client.RefusedAsync(HttpMethod.Post, "session", body)).Status);
+        await client.SignInAsync("newcomer", password, DevService.AdminPassword);
+    }
+
+    [Fact]
+    public async Task Repeated_failures_are_counted_in_one_audit_entry()
+    {
+        await dev.Admin.PutAsync("people/forgetful", new { level = "viewer", password = DevService.AdminPassword });
+        using var viewer = await dev.WithTokenAsync("viewer");
+        using var client = new ApiClient(dev.Address);
+
+        await client.RefusedAsync(HttpMethod.Post, "session", new { name = "forgetful", password = "not this one" });
+        for (var attempt = 0; attempt < 5; attempt++)
+            await viewer.RefusedAsync(HttpMethod.Delete, "people/forgetful");
+
+        await Wait.AssertAsync(async () =>
+        {
+            var lines = (await dev.RunAsync(0, ["audit"])).Split('\n').Where(line => line.Contains("forgetful"));
+            Assert.Contains("5 times", Assert.Single(lines, line => line.Contains("DELETE")));
+            Assert.Single(lines, line => line.Contains("sign in") && line.Contains("refused"));
+        });
     }
 
     [Fact]
@@ -113,4 +185,12 @@ public sealed class TokenCommandTests(DevService dev) : IClassFixture<DevService
 
     private static double DaysFromNow(JsonElement token, string field) =>
         (token.GetProperty(field).GetDateTimeOffset() - TimeProvider.System.GetUtcNow()).TotalDays;
+
+    private async Task<ApiClient> TokenOfAsync(string user, string name)
+    {
+        await dev.Admin.PutAsync($"people/{user}", new { level = "admin", password = DevService.AdminPassword });
+        using var owner = new ApiClient(dev.Address);
+        await owner.SignInAsync(user, DevService.AdminPassword);
+        return dev.ClientOf((await owner.PostAsync("tokens", new { name, level = "admin" })).Field("token"));
+    }
 }

@@ -65,9 +65,10 @@ internal sealed class UserKind() : ObjectKind("User", "user")
 
     public override async Task DeleteAsync(string objectName, ConfigurationContext context)
     {
+        var tokens = context.People.DescribeEndingTokens(objectName);
         await context.Api.CallAsync(UserApi.Delete.At(objectName));
-        if (context.People.Tokens().Any(token => token.By == objectName))
-            context.Warnings.Add($"The API tokens of user {objectName} stay valid. See 'holdfast token list'.");
+        if (tokens.Length > 0)
+            context.Warnings.Add($"User {objectName} is deleted.{tokens}");
     }
 
     protected override ShapeField? Adjust(string jsonPath, ShapeField field) =>

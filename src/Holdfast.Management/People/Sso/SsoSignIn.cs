@@ -1,6 +1,7 @@
 using Holdfast.Cluster.Access;
 using Holdfast.Contracts.Users;
 using Holdfast.Management.Api;
+using Holdfast.Management.Link;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 
@@ -12,6 +13,7 @@ internal sealed partial class SsoSignIn(
     SessionStore sessions,
     SignInSecrets secrets,
     OidcFlow flow,
+    AuditClient audit,
     TimeProvider time,
     ILogger<SsoSignIn> logger
 )
@@ -21,9 +23,11 @@ internal sealed partial class SsoSignIn(
     public SsoFailure? LastFailure { get; private set; }
 
     public Task StartAsync(HttpContext http) =>
-        NavigateAsync(http, sso => flow.StartAsync(http, sso, SsoRules.ReturnPathOf(http.Request.Query["return"])));
+        NavigateAsync(http, address: null, sso =>
+            flow.StartAsync(http, sso, SsoRules.ReturnPathOf(http.Request.Query["return"]))
+        );
 
-    public Task FinishAsync(HttpContext http, string address) => NavigateAsync(http, async sso =>
+    public Task FinishAsync(HttpContext http, string address) => NavigateAsync(http, address, async sso =>
         {
             var clientSecret = await secrets.FindAsync(SignInSecrets.NameOfClient(sso), http.RequestAborted)
                 ?? throw SsoAdministration.SecretNeeded(sso);
@@ -37,7 +41,8 @@ internal sealed partial class SsoSignIn(
         });
 
     /// <summary>A failure returns to the sign-in page with its code. Only administrators see the reason.</summary>
-    private async Task NavigateAsync(HttpContext http, Func<SsoSettings, Task> step)
+    /// <param name="address">Where a sign-in comes from; null before the provider was asked.</param>
+    private async Task NavigateAsync(HttpContext http, string? address, Func<SsoSettings, Task> step)
     {
         try
         {
@@ -47,6 +52,8 @@ internal sealed partial class SsoSignIn(
         {
             LastFailure = new(time.GetUtcNow(), SsoRules.OneLine(error.Message, LongestReason));
             LogFailed(logger, LastFailure.Reason);
+            if (address is not null)
+                await audit.RecordRefusalAsync(new("an SSO user", address, "sign-in"), error);
             http.Response.Redirect("/?sso-error=" + Uri.EscapeDataString(error.Code));
         }
     }

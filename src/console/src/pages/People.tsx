@@ -13,6 +13,7 @@ import { PageFrame } from '../parts/PageFrame';
 import { Panel } from '../parts/Panel';
 import { told } from '../parts/told';
 import { ShownOnce } from '../parts/ShownOnce';
+import { JoinTokenPanel } from '../parts/signIn/JoinTokenPanel';
 import { SecondFactorPanel } from '../parts/signIn/SecondFactorPanel';
 import { SsoPanels } from '../parts/signIn/SsoPanels';
 import { Tokens } from './Tokens';
@@ -40,13 +41,17 @@ export function People() {
           { title: '', cell: row => (
             <Group gap={6} wrap="nowrap">
               {can('PUT /people/{name}') && <Button size="compact-xs" variant="default" aria-label={`Edit ${row.name}`} onClick={() => setEdited(row)}>Edit</Button>}
-              <Act size="compact-xs" needs="DELETE /people/{name}" label={`Remove ${row.name}`} params={{ name: row.name }} touches={['/people']}
-                confirm={{ title: `Remove ${row.name}`, verb: 'Remove', typed: row.name, children: <Text size="sm">The user is signed out immediately.</Text> }}>Remove</Act>
+              <Act size="compact-xs" needs="DELETE /people/{name}" label={`Remove ${row.name}`}
+                params={{ name: row.name }} touches={['/people', '/tokens']}
+                confirm={{ title: `Remove ${row.name}`, verb: 'Remove', typed: row.name, children: (
+                  <Text size="sm">The user is signed out immediately, and their API tokens are revoked.</Text>
+                ) }}>Remove</Act>
             </Group>
           ) },
         ]} />
       </Panel>
       {can('GET /tokens') && <Tokens of={tokens} />}
+      {can('GET /join-tokens') && <JoinTokenPanel />}
       {can('GET /second-factor') && <SecondFactorPanel />}
       {can('GET /sso') && <SsoPanels />}
       {grants.data && (

@@ -11,6 +11,7 @@ import { ConfirmDialog } from '../parts/ConfirmDialog';
 import { DataTable } from '../parts/DataTable';
 import { Panel } from '../parts/Panel';
 import { ShownOnce } from '../parts/ShownOnce';
+import { TakeOverToken } from '../parts/signIn/TakeOverToken';
 import { When } from '../parts/When';
 import { levels } from './People';
 
@@ -28,7 +29,8 @@ export function Tokens({ of }: { of: ReturnType<typeof useList<'/tokens'>> }) {
         { title: 'Areas', cell: row => (row.areas?.length ? row.areas.join(', ') : 'all'), look: 'tight' },
         { title: 'Expires', cell: row => <When at={row.expires} absolute />, look: 'tight' },
         { title: 'Last used', cell: row => <When at={row.lastUsed} />, look: 'tight' },
-        { title: 'Created by', cell: row => row.by ?? '–', look: 'tight' },
+        { title: 'Owner', cell: row => row.by ?? '–', look: 'tight' },
+        { title: '', cell: row => <TakeOverToken token={row} /> },
         { title: '', cell: row => <Act size="compact-xs" needs="DELETE /tokens/{id}" label={`Revoke ${row.name}`} params={{ id: row.id }} touches={['/tokens']} confirm={{ title: `Revoke ${row.name}`, verb: 'Revoke', typed: row.name, children: <Text size="sm">Clients that use this token lose access immediately.</Text> }}>Revoke</Act> },
       ]} />
       {adding && <TokenDialog onMade={setMade} onClose={() => setAdding(false)} />}
