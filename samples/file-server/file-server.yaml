@@ -1,5 +1,5 @@
 # An SMB file server on the cluster shared volume "data", with an hourly backup and a mirror on node c.
-# The share is open to guests; list accounts in its "users" to restrict it. Before you apply this, create the vault,
+# The share is open to guests; replace "no-auth" with "users" to restrict it. Before you apply this, create the vault,
 # its password file on every node, /srv/data/public (owned by nobody) and, on c, /srv/mirror.
 # See docs/guides/shared-volumes.md.
 roles:
@@ -13,6 +13,7 @@ roles:
         protocol: smb
         path: /srv/data/public
         state: /srv/data/.samba
+        no-auth: yes
 ---
 kind: Job
 name: backup-files

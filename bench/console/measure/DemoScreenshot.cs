@@ -48,7 +48,8 @@ internal static class DemoScreenshot
         WriteLine("Backing up to a vault server…");
         var server = await site.Lab.AddHostAsync("backup");
         await server.PowerOnAsync();
-        server.Start(["holdfast", "vault-server", "--data", "/var/lib/holdfast", "--listen", $"{server.Address}:8000"]);
+        string[] serve = ["holdfast", "vault-server", "--data", "/var/lib/holdfast", "--no-auth"];
+        server.Start([.. serve, "--listen", $"{server.Address}:8000"]);
         var (cluster, node) = (site.Cluster, await site.AnyAsync());
         await ScenarioSite.ShellAsync(
             node,

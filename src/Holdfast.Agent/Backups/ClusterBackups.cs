@@ -5,6 +5,7 @@ using Holdfast.Agent.Events;
 using Holdfast.Agent.Local;
 using Holdfast.Agent.Logins;
 using Holdfast.Agent.Operations;
+using Holdfast.Agent.Resources;
 using Holdfast.Agent.Resources.Management;
 using Holdfast.Agent.Trust;
 using Holdfast.Cluster;
@@ -57,6 +58,7 @@ internal sealed class ClusterBackups(
             StoppedRoles = [.. guards.StoppedRoles.Select(role => role.Name.Value)],
             PausedJobs = [.. guards.PausedJobs.Select(job => job.Name.Value)],
             Problems = problems,
+            OpenServers = [.. ServerAccess.DescribeOpen(backup.ToView().Roles.Values.Select(role => role.Value))],
         };
         if (request.DryRun) return response;
 

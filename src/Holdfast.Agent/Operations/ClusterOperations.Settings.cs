@@ -1,5 +1,6 @@
 using Holdfast.Agent.Planning;
 using Holdfast.Cluster.Planning;
+using Holdfast.Cluster.Roles;
 using Holdfast.Cluster.Settings;
 using Holdfast.Cluster.Upgrades;
 using Holdfast.Cluster.Voting;
@@ -17,7 +18,12 @@ internal sealed partial class ClusterOperations
     /// <remarks>A node that joins at this moment, or says that it runs another build, is judged too.</remarks>
     /// <returns>False when it was raised before.</returns>
     /// <exception cref="HoldfastException">Codes <c>upgrade.older-builds</c>, <c>store.contended</c>.</exception>
-    public async Task<bool> RaiseFormatAsync(int format, CancellationToken cancellationToken)
+    /// <param name="migrate">Returns the roles that change in the same commit, with their present revisions.</param>
+    public async Task<bool> RaiseFormatAsync(
+        int format,
+        Func<ClusterView, Task<IReadOnlyList<Versioned<RoleSpec>>>> migrate,
+        CancellationToken cancellationToken
+    )
     {
         for (var attempt = 0; attempt < Attempts; attempt++)
         {
@@ -27,12 +33,14 @@ internal sealed partial class ClusterOperations
             var next = UpgradeRules.Raise(view, settings, format);
             if (next == settings)
                 return false;
+            var roles = await migrate(view);
             // A node that is admitted advances the planner's key, so that it is either seen here or judged by the new
             // settings there.
             StoreCondition[] judged =
             [
                 new(RegistryKeys.Settings, view.SettingsRevision),
                 new(RegistryKeys.Planner, view.PlannerRevision),
+                .. roles.Select(role => new StoreCondition(RegistryKeys.Role(role.Value.Name), role.Revision)),
                 .. view.Builds.Values.Select(build => new StoreCondition(
                     RegistryKeys.Build(build.Value.Node),
                     build.Revision
@@ -49,6 +57,10 @@ internal sealed partial class ClusterOperations
                                     RegistryJson.Encode(next, RegistryJson.Default.ClusterSettings)
                                 ),
                                 PlannerMark.Write(self),
+                                .. roles.Select(role => new StoreWrite(
+                                    RegistryKeys.Role(role.Value.Name),
+                                    RegistryJson.Encode(role.Value, RegistryJson.Default.RoleSpec)
+                                )),
                             ]
                         ),
                         cancellationToken

@@ -3,9 +3,10 @@ using Holdfast.Agent.Declarations;
 using Holdfast.Agent.Jobs;
 using Holdfast.Agent.Peers;
 using Holdfast.Agent.Resources;
+using Holdfast.Agent.Resources.Files;
 using Holdfast.Agent.Resources.Names;
-using Holdfast.Agent.Resources.Processes;
 using Holdfast.Agent.Resources.Postgres.Archiving;
+using Holdfast.Agent.Resources.Processes;
 using Holdfast.Cluster;
 using Holdfast.Cluster.Calendars;
 using Holdfast.Cluster.Jobs;
@@ -61,6 +62,7 @@ internal sealed class Declaring(NodeName self, ClusterOperations operations, ILe
             if (present?.Value is { WriteBack: { } hold } held && hold.AllDisks().Any(disk => DeviceOf(held, disk.Order.Disk) != DeviceOf(role, disk.Order.Disk))) throw WriteBackRules.Held(held);
             var next = SyncMemberships.Assign(present?.Value, declared.Over(present?.Value, role), operations.Format);
             next = StorageChanges.WithSuccessions(present?.Value, next, view, operations.Format, dryRun);
+            next = FilesResourceType.WithDefaultMode(present?.Value, ServerAccess.Complete(present?.Value, next));
             next = await models.WithModelAsync(present?.Value, next, cancellationToken);
             roles.Add((present?.Value, next, present?.Revision ?? 0));
         }
@@ -71,6 +73,8 @@ internal sealed class Declaring(NodeName self, ClusterOperations operations, ILe
         var changed = roles.Where(role => role.Before != role.After).ToList();
         var after = view.Roles.ToDictionary(role => role.Key, role => role.Value.Value);
         foreach (var role in roles) after[role.After.Name] = role.After;
+        if (changed.SelectMany(role => ServerAccess.FindUnprotected(role.After)).ToList() is { Count: > 0 } open)
+            throw DeclarationErrors.Of(open);
         if (SpecRelations.Validate(changed.Select(role => role.After), after.Values) is { Count: > 0 } problems) throw DeclarationErrors.Of(problems);
         if (changed.SelectMany(role => DatabaseJobs.Validate(role.After, after)).ToList() is { Count: > 0 } unbacked) throw DeclarationErrors.Of(unbacked);
         var syncs = new SyncRelations(view, after);
@@ -107,6 +111,7 @@ internal sealed class Declaring(NodeName self, ClusterOperations operations, ILe
         List<string> warnings = [.. declared.Warnings.Select(warning => warning.ToString()), .. declared.Roles.SelectMany(syncs.Warnings)];
         warnings.AddRange([.. notes, .. changed.SelectMany(role => DatabaseChanges.Warnings(role.Before, role.After, view))]);
         warnings.AddRange(changed.SelectMany(role => PruneScope.Warnings(role.After, after.Values)));
+        warnings.AddRange(declared.Roles.SelectMany(role => ServerAccess.Warnings(role, after[role.Name])));
         warnings.AddRange(changed.SelectMany(role => DeviceChanges.Warnings(role.After, view)));
         foreach (var role in changed)
             warnings.AddRange(SyncMemberships.Warnings(role.Before, role.After, operations.Format));

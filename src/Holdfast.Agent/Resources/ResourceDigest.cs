@@ -22,6 +22,9 @@ internal static class ResourceDigest
         {
             if (type.Properties.FirstOrDefault(rule => rule.Name == name) is not { InPlace: false }) continue;
 
+            // A server runs alike whether it is open by this key or by omission.
+            if (name == ServerAccess.Key && Booleans.Parse(value.Text) == true) continue;
+
             Add(text, name);
             if (value.Text is { } single) Add(text.Append('t'), single);
             foreach (var item in value.Items ?? []) Add(text.Append('i'), item);

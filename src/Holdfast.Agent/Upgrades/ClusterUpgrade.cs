@@ -24,6 +24,12 @@ internal sealed class ClusterUpgrade(LocalNode local, LocalMember etcdMember, Cl
     private static readonly TimeSpan BackLimit = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan WellLimit = TimeSpan.FromMinutes(1);
 
+    private readonly AccessUpgrade _access = new(local.RetryingRegistry.Store, time);
+
+    /// <summary>What an administrator must decide before the record format can be raised.</summary>
+    public Task<List<string>> FindBlockersAsync(CancellationToken cancellationToken) =>
+        _access.FindBlockersAsync(fleet.View, [], cancellationToken);
+
     /// <summary>What every node runs and has installed.</summary>
     public async Task<UpgradeStatus> StatusAsync(CancellationToken cancellationToken)
     {
@@ -37,11 +43,13 @@ internal sealed class ClusterUpgrade(LocalNode local, LocalMember etcdMember, Cl
     /// <summary>Brings nodes to the build that is installed on this one.</summary>
     /// <param name="only">The one node that is meant; null for all.</param>
     /// <param name="finish">Whether the cluster's record format is raised in the end.</param>
+    /// <param name="keepOpen">The roles whose servers may stay open when it is.</param>
     /// <param name="tell">Is given each step that was done.</param>
     /// <param name="cancellationToken">Ends the walk between two steps.</param>
     /// <returns>What was done; null when this node itself is ready to be restarted, after which somebody has to ask again.</returns>
     /// <exception cref="HoldfastException">Codes <c>upgrade.*</c>, <c>node.not-found</c>, <c>node.unreachable</c>.</exception>
-    public async Task<string?> RunAsync(NodeName? only, bool finish, Func<string, Task> tell, CancellationToken cancellationToken)
+    public async Task<string?> RunAsync(
+        NodeName? only, bool finish, string[] keepOpen, Func<string, Task> tell, CancellationToken cancellationToken)
     {
         var wanted = InstalledBuild.Look().Installed ?? throw new HoldfastException(ErrorKind.Conflict, "upgrade.unknown", $"Cannot determine which version is installed on {local.Name}.", "Install the new version on this node first.");
         var online = RoleReadiness.Online(fleet.View);
@@ -70,7 +78,7 @@ internal sealed class ClusterUpgrade(LocalNode local, LocalMember etcdMember, Cl
             nodes = await RequireInstalledAsync(only, wanted, cancellationToken);
         }
 
-        if (finish) return await FinishAsync(wanted, cancellationToken);
+        if (finish) return await FinishAsync(wanted, keepOpen, cancellationToken);
         var open = only is null && fleet.View.Settings is { } settings && settings.Format < RecordFormat.Newest;
         return $"{(only is { } one ? $"Node {one} runs" : "Every node runs")} {Short(wanted)}.{(open ? $" The cluster keeps record format {fleet.View.Settings!.Format}, and you can downgrade, until you run 'holdfast cluster upgrade --finish'." : "")}";
     }
@@ -83,9 +91,10 @@ internal sealed class ClusterUpgrade(LocalNode local, LocalMember etcdMember, Cl
             throw new HoldfastException(ErrorKind.Conflict, "upgrade.not-empty", $"Node {local.Name} still owns {string.Join(", ", roles)}.", $"Drain it first: holdfast node drain {local.Name}");
     }
 
-    private async Task<string> FinishAsync(string wanted, CancellationToken cancellationToken)
+    private async Task<string> FinishAsync(string wanted, string[] keepOpen, CancellationToken cancellationToken)
     {
-        var raised = await operations.RaiseFormatAsync(RecordFormat.Newest, cancellationToken);
+        var raised = await operations.RaiseFormatAsync(
+            RecordFormat.Newest, view => _access.PrepareAsync(view, keepOpen, cancellationToken), cancellationToken);
         if (raised) journal.Add("cluster.format-raised", $"The cluster now uses record format {RecordFormat.Newest}, which older versions cannot read.");
         return raised ? $"Every node runs {Short(wanted)}, and the cluster now uses record format {RecordFormat.Newest}. Versions that do not support it are rejected." : $"Every node runs {Short(wanted)}; the cluster already uses record format {RecordFormat.Newest}.";
     }

@@ -1,3 +1,4 @@
+using Holdfast.Agent.Access;
 using Holdfast.Agent.Doctor;
 using Holdfast.Agent.Etcd;
 using Holdfast.Agent.Features;
@@ -5,6 +6,7 @@ using Holdfast.Agent.Leases;
 using Holdfast.Agent.Membership;
 using Holdfast.Agent.Operations;
 using Holdfast.Agent.Peers;
+using Holdfast.Cluster.Access;
 using Holdfast.Cluster.Leases;
 using Holdfast.Cluster.Naming;
 using Holdfast.Contracts.Nodes;
@@ -48,7 +50,7 @@ internal sealed class UpgradeFeature(
             journal,
             time
         );
-        routes.Map(UpgradeApi.Get, http => upgrade.StatusAsync(http.RequestAborted));
+        routes.Map(UpgradeApi.Get, http => StatusAsync(upgrade, http));
         routes.MapProgress(UpgradeApi.Run, (http, report) => UpgradeAsync(upgrade, http, report));
         routes.MapPeer(
             "GET /v1/peer/build",
@@ -86,12 +88,22 @@ internal sealed class UpgradeFeature(
         routes.MapPeer("POST /v1/peer/store-profile/{profile}", http => DoneAsync(http, () => UseProfileAsync(http)));
     }
 
+    private static async Task<UpgradeStatus> StatusAsync(ClusterUpgrade upgrade, HttpContext http) =>
+        await upgrade.StatusAsync(http.RequestAborted) with
+        {
+            Blockers =
+                Booleans.Parse(http.Query("blockers")) is true && Caller.Of(http).Level == AccessLevel.Admin
+                    ? await upgrade.FindBlockersAsync(http.RequestAborted)
+                    : null,
+        };
+
     private async Task<string?> UpgradeAsync(ClusterUpgrade upgrade, HttpContext http, Func<string, Task> report)
     {
         NodeName? only = http.Query("node") is { } name ? new NodeName(name) : null;
         var result = await upgrade.RunAsync(
             only,
             Booleans.Parse(http.Query("finish")) is true,
+            http.Query("keepOpen")?.Split(',', StringSplitOptions.RemoveEmptyEntries) ?? [],
             report,
             http.RequestAborted
         );

@@ -13,6 +13,9 @@ public sealed record IscsiOptions(string TargetName, IReadOnlyList<IPEndPoint> P
     /// <summary>Gets what initiators must log in with, also for discovery; null for no authentication.</summary>
     public ChapAccount? Chap { get; init; }
 
+    /// <summary>Gets whether only root and this account may connect, from this machine.</summary>
+    public bool IsPrivate { get; init; }
+
     /// <summary>Gets what the target proves to an initiator that asks for mutual CHAP.</summary>
     public ChapAccount? MutualChap { get; init; }
 

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Holdfast.Blocks.Scsi;
+using Holdfast.Linux.Network;
 
 namespace Holdfast.Blocks.Iscsi;
 
@@ -121,6 +122,16 @@ public sealed class IscsiServer : IAsyncDisposable
 
     private void Admit(Socket socket)
     {
+        if (
+            Options.IsPrivate
+            && !LoopbackPeer.IsRootOrSelf((IPEndPoint)socket.RemoteEndPoint!, (IPEndPoint)socket.LocalEndPoint!)
+        )
+        {
+            Warn($"The connection from {socket.RemoteEndPoint} was refused: other accounts need CHAP or --no-auth.");
+            socket.Dispose();
+            return;
+        }
+
         var connection = new IscsiConnection(this, socket);
         if (!TryAdd(connection))
         {

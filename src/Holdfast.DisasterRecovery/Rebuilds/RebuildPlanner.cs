@@ -1,3 +1,4 @@
+using Holdfast.Agent.Resources;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Cluster.Nodes;
 using Holdfast.Cluster.Roles;
@@ -95,6 +96,7 @@ internal static class RebuildPlanner
                 .. facts.Items.SelectMany(item => item.Warnings),
                 .. ServicesWithoutData(facts, rules),
                 .. RebuildChecks.AccountWarnings(facts),
+                .. ServerAccess.DescribeOpen(facts.Roles).Select(server => $"{server} It is restored as it was."),
                 .. order.Remaining,
             ],
             Remaining = order.Remaining,

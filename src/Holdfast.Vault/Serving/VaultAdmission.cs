@@ -2,12 +2,15 @@ using System.Collections.Concurrent;
 using System.Net.Http.Headers;
 using System.Security.Cryptography;
 using System.Text;
+using Holdfast.Linux.Network;
+using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
 
 namespace Holdfast.Vault.Serving;
 
 /// <summary>Decides who a request comes from and whether the vault it names is theirs.</summary>
-internal sealed class VaultAdmission(string? usersFile) : IDisposable
+internal sealed class VaultAdmission(string? usersFile, bool noAuth) : IDisposable
 {
     private const int MostRemembered = 1000;
 
@@ -21,7 +24,13 @@ internal sealed class VaultAdmission(string? usersFile) : IDisposable
     /// <summary>Whether a request may touch a vault; when not, the answer has its status.</summary>
     public async Task<bool> AdmitAsync(HttpContext http, string vault)
     {
-        if (usersFile is null) return true;
+        if (usersFile is null)
+        {
+            if (noAuth || IsRootOrSelf(http)) return true;
+            http.Response.StatusCode = StatusCodes.Status403Forbidden;
+            return false;
+        }
+
         if (await FindPathAsync(http.Request.Headers.Authorization.ToString(), http.RequestAborted) is not { } path)
         {
             http.Response.StatusCode = StatusCodes.Status401Unauthorized;
@@ -35,6 +44,22 @@ internal sealed class VaultAdmission(string? usersFile) : IDisposable
     }
 
     public void Dispose() => _checks.Dispose();
+
+    private static bool IsRootOrSelf(HttpContext http)
+    {
+        var known = http.Features.GetRequiredFeature<IConnectionItemsFeature>().Items;
+        lock (known) // The requests of HTTP/2 share a connection.
+        {
+            if (!known.TryGetValue(typeof(LoopbackPeer), out var verdict))
+            {
+                var ends = http.Connection;
+                known[typeof(LoopbackPeer)] = verdict = LoopbackPeer.IsRootOrSelf(
+                    new(ends.RemoteIpAddress!, ends.RemotePort), new(ends.LocalIpAddress!, ends.LocalPort));
+            }
+
+            return verdict is true;
+        }
+    }
 
     private async Task<string?> FindPathAsync(string header, CancellationToken cancellationToken)
     {

@@ -69,7 +69,8 @@ public sealed partial class VaultServer : IAsyncDisposable
             }
         });
         LargeSegmentPool.AddTo(builder);
-        var server = new VaultServer(builder.Build(), new VaultAdmission(options.UsersFile), new VaultEndpoints(options, VaultQuota.Of(options.DataDirectory, options.QuotaBytes)));
+        var server = new VaultServer(builder.Build(), new VaultAdmission(options.UsersFile, options.NoAuth),
+            new VaultEndpoints(options, VaultQuota.Of(options.DataDirectory, options.QuotaBytes)));
         try
         {
             await server._app.StartAsync(cancellationToken);

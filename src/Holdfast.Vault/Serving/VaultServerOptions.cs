@@ -25,6 +25,9 @@ public sealed record VaultServerOptions
     /// <summary>Gets the PEM file with the certificate's key; may be the same file.</summary>
     public string? KeyFile { get; init; }
 
-    /// <summary>Gets the file of users (<see cref="VaultUsers"/>), or null to let everybody in.</summary>
+    /// <summary>Gets the file of users (<see cref="VaultUsers"/>); null admits root and this account.</summary>
     public string? UsersFile { get; init; }
+
+    /// <summary>Gets whether everyone is admitted if there is no users file.</summary>
+    public bool NoAuth { get; init; }
 }

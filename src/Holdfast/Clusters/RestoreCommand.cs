@@ -81,6 +81,8 @@ internal static class RestoreCommand
         report.Line("Replicated disks that this cluster already has keep their present devices and settings.");
         foreach (var problem in restored.Problems ?? [])
             report.Warn($"{problem.Role}/{problem.Resource}: {problem.Key} {problem.Message}");
+        foreach (var server in restored.OpenServers ?? [])
+            report.Warn($"{server} It is restored as it was.");
         if (restored.StoppedRoles is [_, ..] roles)
             report.Warn($"No data is restored, so these roles are restored as stopped: {string.Join(", ", roles)}. "
                 + "Start those whose data has survived, or restore it with 'holdfast recover cluster'.");

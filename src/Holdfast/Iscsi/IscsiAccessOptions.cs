@@ -26,7 +26,9 @@ internal sealed class IscsiAccessOptions
     );
     private readonly Option<bool> _noAuth = new("--no-auth")
     {
-        Description = "Listen on a network address without CHAP. Anyone who can connect can read and write the disks.",
+        Description =
+            "Let anyone who can connect read and write the disks without CHAP. "
+            + "The default admits only you and root, on loopback.",
     };
 
     public Verb AddTo(Verb command)
@@ -50,7 +52,7 @@ internal sealed class IscsiAccessOptions
         if (options.Portals.Count > MaxPortals)
             throw new UsageException("listen-invalid", $"--listen can be given at most {MaxPortals} times.");
         CheckAuthentication(options, run.Get(_noAuth));
-        return options;
+        return options with { IsPrivate = options.Chap is null && !run.Get(_noAuth) };
     }
 
     private static void CheckAuthentication(IscsiOptions options, bool noAuth)

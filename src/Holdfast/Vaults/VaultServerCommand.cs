@@ -32,10 +32,17 @@ internal static class VaultServerCommand
         };
         var certificate = new Option<string?>("--tls-cert") { Description = "Server certificate chain (PEM).", HelpName = "FILE" };
         var key = new Option<string?>("--tls-key") { Description = "The certificate's key, as PEM. The default is the same file.", HelpName = "FILE" };
-        var users = new Option<string?>("--users") { Description = "Users file; see 'holdfast vault-server user'. Without it, clients are not authenticated.", HelpName = "FILE" };
+        var users = Arguments.Text("--users",
+            "Users file; see 'holdfast vault-server user'. Without it, only you and root can connect, on loopback.",
+            "FILE");
+        var noAuth = new Option<bool>("--no-auth")
+        {
+            Description = "Serve without --users. Anyone who can connect can read and change all vaults.",
+        };
         return new Verb("vault-server", "Serve vaults to restic and Holdfast over restic's REST protocol.",
             "holdfast vault-server --data /srv/vaults --listen 10.0.0.5:8000 --tls-cert /etc/vaults.pem --users /etc/vaults.users --append-only",
-            "holdfast vault-server --data /srv/vaults --quota 2T") { listen, data, appendOnly, quota, certificate, key, users, VaultServerUserCommand.Create() }
+            "holdfast vault-server --data /srv/vaults --quota 2T")
+            { listen, data, appendOnly, quota, certificate, key, users, noAuth, VaultServerUserCommand.Create() }
             .Does((run, cancellationToken) =>
             {
                 if (run.Get(key) is not null && run.Get(certificate) is null) throw new UsageException("certificate-missing", "--tls-key is given without --tls-cert.", "Give both, or the certificate alone when its file has the key too.");
@@ -48,12 +55,19 @@ internal static class VaultServerCommand
                     CertificateFile = run.Get(certificate),
                     KeyFile = run.Get(key),
                     UsersFile = run.Get(users),
+                    NoAuth = run.Get(noAuth),
                 };
-                if (options.UsersFile is null && options.Listen.Any(place => !IPAddress.IsLoopback(place.Address)))
+                var exposed = options.Listen.FirstOrDefault(place => !IPAddress.IsLoopback(place.Address));
+                if (options is { UsersFile: not null, NoAuth: true })
+                    throw new UsageException("option-conflict", "--no-auth contradicts --users.", "Remove one.");
+                if (exposed is not null && options is { UsersFile: null, NoAuth: false })
                 {
-                    run.Report.Warn($"unauthenticated clients can access all vaults{(options.AppendOnly ? "" : ", and delete them")}: give a users file with --users.");
+                    throw new UsageException("auth-required",
+                        $"Anyone who can reach {exposed} could read and change all vaults.",
+                        "Add --users, or accept that with --no-auth.");
                 }
-                else if (options.UsersFile is not null && options.CertificateFile is null && options.Listen.Any(place => !IPAddress.IsLoopback(place.Address)))
+
+                if (exposed is not null && options is { UsersFile: not null, CertificateFile: null })
                 {
                     run.Report.Warn("passwords are sent unencrypted: give a certificate with --tls-cert.");
                 }

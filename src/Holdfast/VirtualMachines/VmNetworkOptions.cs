@@ -33,7 +33,7 @@ internal sealed class VmNetworkOptions
 
     private readonly Option<string?> _vnc = Arguments.Text(
         "--vnc",
-        "Serve the screen over VNC, such as 127.0.0.1:5900. Other addresses than loopback need a password.",
+        "Serve the screen over VNC, such as 127.0.0.1:5900. It needs --vnc-password-file or --no-auth.",
         "ADDRESS:PORT"
     );
 
@@ -43,9 +43,14 @@ internal sealed class VmNetworkOptions
         "FILE"
     );
 
+    private readonly Option<bool> _noAuth = new("--no-auth")
+    {
+        Description = "Serve VNC without a password. Anyone who can connect controls the VM, also on loopback.",
+    };
+
     public Verb AddTo(Verb command)
     {
-        foreach (var option in (Option[])[_network, _nic, _cards, _vnc, _vncPasswordFile])
+        foreach (var option in (Option[])[_network, _nic, _cards, _vnc, _vncPasswordFile, _noAuth])
             command.Add(option);
         return command;
     }
@@ -86,11 +91,13 @@ internal sealed class VmNetworkOptions
             return (null, null);
         if (!IPEndPoint.TryParse(text, out var address) || address.Port < VmHardware.FirstVncPort)
             throw VmOptions.Invalid(run, _vnc, "Use an IP address and a port from 5900, such as 127.0.0.1:5900.");
-        if (file is null && !IPAddress.IsLoopback(address.Address))
+        if (file is not null && run.Get(_noAuth))
+            throw BadPassword("--no-auth contradicts --vnc-password-file.", "Remove one of them.");
+        if (file is null && !run.Get(_noAuth))
         {
             throw BadPassword(
-                $"VNC on {address} would give anyone on the network control of the VM.",
-                "Add --vnc-password-file, or use 127.0.0.1 and an SSH tunnel."
+                $"VNC on {address} would give anyone who can connect control of the VM.",
+                "Add --vnc-password-file, or accept that with --no-auth."
             );
         }
 

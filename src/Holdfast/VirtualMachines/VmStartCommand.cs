@@ -51,7 +51,7 @@ internal sealed class VmStartCommand
             "start",
             "Boot an image snapshot without restoring it, or a machine backup. Changes go to an overlay. The default is no network.",
             "holdfast vm start latest --vault /srv/vault --password-file /etc/vault.password",
-            "holdfast vm start 4f2a9c1e --state /srv/recovery/shop --memory 8G --vnc 127.0.0.1:5900"
+            "holdfast vm start 4f2a9c1e --state /srv/recovery/shop --vnc 127.0.0.1:5900 --vnc-password-file /root/vnc"
         )
         {
             command._state,

@@ -86,7 +86,7 @@ public sealed class RecoveryDeclarationTests : IDisposable
     [InlineData($"{Iscsi}, images: /a.img, no-auth: yes, depends-on: [disk, address]", "images", "would be lost")]
     [InlineData($"{Iscsi}, images: /d/a.img, depends-on: [disk]", "depends-on", "names no ip-address")]
     [InlineData($"{Iscsi}, no-auth: yes, depends-on: [disk, address]", "snapshots", "name 0 LUNs")]
-    [InlineData($"{Vm}, vnc: '10.0.0.5:5900'", "vnc", "requires vnc-password-file")]
+    [InlineData($"{Vm}, vnc: '127.0.0.1:5900', vnc-password-file: /p, no-auth: yes", "no-auth", "cannot be combined")]
     [InlineData($"{Vm}, network: 'bridge:a,helper=x'", "network", "none, user or bridge:NAME")]
     [InlineData($"{Vm}, shutdown-timeout: 1m", "stop-timeout", "longer than shutdown-timeout")]
     public void An_invalid_declaration_is_refused_at_its_key(string properties, string key, string complaint)

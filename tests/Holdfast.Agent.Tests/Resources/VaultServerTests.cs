@@ -52,7 +52,8 @@ public sealed class VaultServerTests
         result.ThrowIfInvalid();
         var role = result.Roles.Single();
 
-        Assert.Equal(["vault-server", "--data", "/srv/local", "--listen", "10.0.0.7:8000"], VaultServerType.ArgumentsOf(role, role.Resources[0]));
+        Assert.Equal(["vault-server", "--data", "/srv/local", "--listen", "10.0.0.7:8000", "--no-auth"],
+            VaultServerType.ArgumentsOf(role, role.Resources[0]));
         Assert.Equal("format.not-yet", Assert.Throws<HoldfastException>(() => ResourceTypes.RequireFormat(role, 1)).Code);
     }
 

@@ -148,7 +148,8 @@ public sealed class FileShareTests(ThreeNodesWithDisk lab, ITestOutputHelper out
               folder: { type: script, online: [/usr/bin/install, -d, -o, nobody, -m, "0777", {{Target}}/data], offline: [/usr/bin/true], depends-on: [disk], user: root }
               address: { type: ip-address, address: {{Address}}/24 }
               nfs: { type: file-share, protocol: nfs, path: {{Target}}/data, share: data, clients: [10.77.0.0/24], depends-on: [folder, address] }
-              smb: { type: file-share, protocol: smb, path: {{Target}}/data, share: data, depends-on: [folder, address] }
+              smb: { type: file-share, protocol: smb, path: {{Target}}/data, share: data, no-auth: yes,
+                depends-on: [folder, address] }
         """;
 
     private LabHost Other(LabHost host) => Cluster.Hosts.First(other => other != host && other.IsOn);

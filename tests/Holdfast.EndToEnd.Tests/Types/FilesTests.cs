@@ -61,6 +61,20 @@ public sealed class FilesTests(ThreeNodesWithStandbys lab) : IAsyncLifetime
         await lab.UntilAsync(async () => !(await Cluster.CommandAsync(lab["a"], "role", "show", "orders")).Contains("not ready", StringComparison.Ordinal), "it is ready again");
     }
 
+    [ClusterFact]
+    public async Task Files_that_a_dependent_could_not_read_are_refused()
+    {
+        var declared = Orders("limit=1", "possible-owners: [a]");
+        var file = await lab["a"].WriteAsync(declared.Replace(", mode: \"0644\"", ""));
+
+        var error = await Cluster.RefusedAsync(lab["a"], 2, "declaration.invalid", "apply", "-f", file);
+
+        Assert.Matches(@"(?s)mode.*0600.*owner:\s+nobody", error);
+        await Cluster.ApplyAsync(lab["a"], declared.Replace("mode: \"0644\"", "owner: nobody"));
+        await lab.UntilAsync(async () => await ReadAsync(lab["a"]) == "limit=1", "the file is written");
+        Assert.Equal("nobody 600", (await lab["a"].ShellAsync($"stat -c '%U %a' {Path}")).Trim());
+    }
+
     private static string Orders(string content, string more) => $$"""
         roles:
           orders:

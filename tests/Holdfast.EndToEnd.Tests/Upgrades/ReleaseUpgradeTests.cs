@@ -33,6 +33,8 @@ public sealed class ReleaseUpgradeTests : IAsyncLifetime
         ];
         foreach (var workload in workloads)
             await workload.StartAsync();
+        var access = new AccessWorkload(_lab);
+        await access.StartAsync();
         await cluster.ApplyAsync(a, Declarations.Beating("beat", "10.77.0.181", 7181));
         await _lab.OnlineAsync("beat");
 
@@ -52,7 +54,7 @@ public sealed class ReleaseUpgradeTests : IAsyncLifetime
             );
         }
 
-        await WalkAsync(a, "cluster", "upgrade", "--finish");
+        await access.FinishUpgradeAsync();
         Assert.True((await cluster.QueryAsync(a, "cluster", "upgrade", "--check")).Number("format") > format);
         await ProgressAsync(workloads);
         var unplanned = await FindUnplannedMovesAsync(); // Before the checks stop a role.

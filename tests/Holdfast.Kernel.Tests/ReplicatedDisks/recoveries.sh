@@ -10,7 +10,7 @@ create_vault() {
   give_password a
   give_password b
   mkdir -p "$LAB/vaults"
-  holdfast a vault-server --data "$LAB/vaults" --listen 10.9.2.1:8000 >&2 &
+  holdfast a vault-server --data "$LAB/vaults" --listen 10.9.2.1:8000 --no-auth >&2 &
   eventually holdfast a vault init "${vault[@]}"
 }
 

@@ -243,7 +243,7 @@ share_files() {
     disk: { type: disk, device: /dev/drbd/holdfast/old, target: /srv/files },
     address: { type: ip-address, address: 10.9.0.45/24 },
     public: { type: file-share, depends-on: [disk, address], protocol: smb, path: /srv/files/public,
-      state: /srv/files/.samba }
+      state: /srv/files/.samba, no-auth: yes }
   } } }'
   eventually is_shared
   refused 'uses disk old' holdfast a disk delete old

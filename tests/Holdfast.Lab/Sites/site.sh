@@ -131,7 +131,7 @@ start_appliance() {
   holdfast appliance init office --address 10.9.0.2 --directory "$SITE/appliance"
 
   # Without a login, because saving one needs the management service, which is slow in an emulated guest.
-  spawn vault "$product" vault-server --data "$SITE/appliance/vaults" --listen 10.9.0.2:8001 --append-only
+  spawn vault "$product" vault-server --data "$SITE/appliance/vaults" --listen 10.9.0.2:8001 --append-only --no-auth
 }
 
 # The Debian root is downloaded once. It is archived, because ./test gives artifacts to the owner of the checkout.

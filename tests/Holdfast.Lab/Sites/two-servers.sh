@@ -61,7 +61,7 @@ create_site() {
   apply_role
   on "$(disk a .owner)" 'install -d -o nobody /srv/data/public'
   apply_role 'public: { type: file-share, depends-on: [disk, address], protocol: smb, path: /srv/data/public,
-        state: /srv/data/.samba }'
+        state: /srv/data/.samba, no-auth: yes }'
   check_files
 }
 

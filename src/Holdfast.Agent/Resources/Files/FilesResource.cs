@@ -1,6 +1,7 @@
 using Holdfast.Agent.Resources.Processes;
 using Holdfast.Configuration;
 using Holdfast.Leash.Protocol;
+using static Holdfast.Agent.Resources.Files.FilesResourceType;
 
 namespace Holdfast.Agent.Resources.Files;
 
@@ -13,9 +14,10 @@ internal sealed class FilesResource(ResourceContext context, string tag) : IReso
         next="$1.holdfast-new"
         rm -f "$next"
         umask 077
-        printf %s "$2" >"$next"
-        chown -- "$3" "$next"
-        chmod -- "$4" "$next"
+        printf %s "$CONTENT" >"$next"
+        unset CONTENT
+        chown -- "$2" "$next"
+        chmod -- "$3" "$next"
         sync -- "$next"
         mv -fT -- "$next" "$1"
         """;
@@ -36,7 +38,8 @@ internal sealed class FilesResource(ResourceContext context, string tag) : IReso
             {
                 Unit = context.Unit,
                 Warrant = context.Warrant,
-                Command = ["sh", "-c", Write, "sh", path, content, context.Resource.Text("owner") ?? "root", context.Resource.Text("mode") ?? "0644"],
+                Command = ["sh", "-c", Write, "sh", path, OwnerOf(context.Resource), ModeOf(context.Resource)],
+                Environment = [$"CONTENT={content}"], // Every account can read the arguments of a process.
                 Timeout = Limit,
                 Tag = index == files.Count - 1 ? tag : "", // With the last one it is whole.
                 Revocations = revocations,

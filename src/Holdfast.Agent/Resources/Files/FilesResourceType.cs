@@ -11,7 +11,7 @@ internal sealed class FilesResourceType : IResourceType
 {
     public const string TypeName = "files";
 
-    /// <summary>What one file may hold. It travels in the role's declaration, and as one argument of a command.</summary>
+    /// <summary>What one file may hold. It travels in the declaration, and as one variable of a command.</summary>
     internal const int MostBytes = 64 * 1024;
 
     private const int MostBytesOfAll = 256 * 1024;
@@ -22,8 +22,25 @@ internal sealed class FilesResourceType : IResourceType
     [
         new("files", PropertyShape.Map, Required: true, "File contents by absolute path, at most 64 KiB each and 256 KiB in total. The files are removed when the role leaves the node. A change restarts dependent resources."),
         new("owner", PropertyShape.Text, Required: false, "The account that owns the files. The default is root."),
-        new("mode", PropertyShape.Text, Required: false, "The files' permissions in octal. The default is 0644."),
+        new("mode", PropertyShape.Text, Required: false, "The files' permissions in octal. The default is 0600."),
     ];
+
+    public static string OwnerOf(ResourceSpec resource) => resource.Text("owner") ?? "root";
+
+    public static string ModeOf(ResourceSpec resource) => resource.Text("mode") ?? "0644";
+
+    /// <summary>Writes down the default mode, except where a resource was stored without one and so has 0644.</summary>
+    public static RoleSpec WithDefaultMode(RoleSpec? stored, RoleSpec role)
+    {
+        return role with { Resources = [.. role.Resources.Select(Complete)] };
+
+        static bool LacksMode(ResourceSpec resource) => resource.Type == TypeName && resource.Text("mode") is null;
+
+        ResourceSpec Complete(ResourceSpec resource) =>
+            LacksMode(resource) && stored?.Resources.Any(old => old.Name == resource.Name && LacksMode(old)) != true
+                ? resource with { Properties = resource.Properties.SetItem("mode", PropertyValue.Of("0600")) }
+                : resource;
+    }
 
     public IEnumerable<SpecProblem> Validate(RoleSpec role, ResourceSpec resource)
     {
@@ -42,7 +59,8 @@ internal sealed class FilesResourceType : IResourceType
         if (resource.Text("mode") is { } mode && !IsMode(mode)) yield return new(ResourceProperties.PathOf(role, resource, "mode"), $"'{mode}' is not a mode in octal from 0000 to 0777, such as 0640.");
     }
 
-    public Task<IReadOnlyList<SpecProblem>> CheckOnNodeAsync(RoleSpec role, ResourceSpec resource, NodeCheckContext context, CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<SpecProblem>> CheckOnNodeAsync(
+        RoleSpec role, ResourceSpec resource, NodeCheckContext context, CancellationToken cancellationToken)
     {
         var problems = new List<SpecProblem>();
         if (resource.Text("owner") is { } owner && Account.Find(owner) is null)
@@ -59,7 +77,7 @@ internal sealed class FilesResourceType : IResourceType
             else if (!Directory.Exists(Path.GetDirectoryName(file))) problems.Add(new(path, $"node {context.Node} has no directory {Path.GetDirectoryName(file)}; create it there."));
         }
 
-        return Task.FromResult<IReadOnlyList<SpecProblem>>(problems);
+        return [.. problems, .. await FileReaders.CheckAsync(role, resource, context, cancellationToken)];
     }
 
     public IResource Create(ResourceContext context) => new FilesResource(context, ResourceDigest.Of(this, context.Resource));

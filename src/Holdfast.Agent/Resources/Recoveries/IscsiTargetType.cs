@@ -70,7 +70,14 @@ internal sealed partial class IscsiTargetType() : RecoveryResourceType("iscsi-ta
             Option = "--allow-initiator",
             Shape = PropertyShape.Phrases,
         },
-        RecoveryKey.Flag("no-auth", "Serve without CHAP on an address other than loopback: yes or no (the default)."),
+        RecoveryKey.Flag(
+            ServerAccess.Key,
+            "Let anyone who can connect use the LUNs without CHAP: yes or no (the default). "
+                + "On loopback, root can connect without it."
+        ) with
+        {
+            Option = null,
+        },
         WriteCache,
     ];
 
@@ -92,6 +99,7 @@ internal sealed partial class IscsiTargetType() : RecoveryResourceType("iscsi-ta
             "iscsi",
             "serve",
             .. resource.Phrases("snapshots"),
+            .. ServerAccess.IsOpen(resource) ? (string[])["--no-auth"] : [],
             .. ListenAddress
                 .Of(role, resource)
                 .Select(address => $"--listen={new IPEndPoint(address, resource.Port() ?? DefaultPort)}"),

@@ -50,7 +50,8 @@ internal sealed class SnapshotVmType() : RecoveryResourceType("snapshot-vm", Rec
                     ? null
                     : "ADDRESS:PORT with a port of at least 5900",
         },
-        RecoveryKey.File("vnc-password-file", "A file with the VNC password. Required unless vnc is on loopback."),
+        RecoveryKey.File("vnc-password-file", "A file with the VNC password. vnc needs it, or no-auth."),
+        VmKeys.NoAuth,
         new(
             "shutdown-timeout",
             "How long the guest may take to shut down before it is powered off. The default is 10s."
@@ -61,7 +62,12 @@ internal sealed class SnapshotVmType() : RecoveryResourceType("snapshot-vm", Rec
     ];
 
     protected override IEnumerable<string> CommandOf(RoleSpec role, ResourceSpec resource) =>
-        ["vm", "start", .. resource.Phrases("snapshot")];
+        [
+            "vm",
+            "start",
+            .. resource.Phrases("snapshot"),
+            .. ServerAccess.IsOpen(resource) ? ["--no-auth"] : (string[])[],
+        ];
 
     protected override IEnumerable<(string Key, string Message)> ValidateKeys(RoleSpec role, ResourceSpec resource)
     {
@@ -69,12 +75,8 @@ internal sealed class SnapshotVmType() : RecoveryResourceType("snapshot-vm", Rec
             yield return ("snapshot", $"names more than {MostDisks} disks.");
         if (resource.Phrases("cards").Length > VmCard.MaxCards)
             yield return ("cards", $"names more than {VmCard.MaxCards} cards.");
-        if (
-            resource.Text("vnc") is { } vnc
-            && !IPAddress.IsLoopback(IPEndPoint.Parse(vnc).Address)
-            && resource.Text("vnc-password-file") is null
-        )
-            yield return ("vnc", "is not on loopback, so it requires vnc-password-file.");
+        foreach (var problem in ServerAccess.Validate(role, resource))
+            yield return (ServerAccess.Key, problem.Message);
         if (resource.Duration("shutdown-timeout", DefaultShutdownTimeout) > resource.StopTimeout - PowerOffTime)
             yield return ("stop-timeout", "must be at least 5s longer than shutdown-timeout, or qemu would be killed.");
     }

@@ -28,15 +28,22 @@ internal sealed class FileShareType : IResourceType
         new("port", PropertyShape.Text, Required: false, "The TCP port on the addresses in depends-on. The default is 2049 for nfs and 445 for smb."),
         new("read-only", PropertyShape.Text, Required: false, "Whether the share is read-only: yes or no (the default)."),
         new("clients", PropertyShape.List, Required: false, "Required for nfs: the allowed addresses and networks, such as 10.0.0.0/24, or * for all. A client's root is mapped to nobody."),
-        new("users", PropertyShape.List, Required: false, "For smb: the allowed accounts. Set each password on the owner with 'smbpasswd -c STATE/smb.conf -a ACCOUNT'. Without accounts, everyone has guest access as nobody."),
+        new("users", PropertyShape.List, Required: false,
+            "Required for smb, unless no-auth is set: the allowed accounts. "
+            + "Set each password on the owner with 'smbpasswd -c STATE/smb.conf -a ACCOUNT'."),
+        ServerAccess.Rule("For smb: whether everyone has guest access as nobody"),
         new("state", PropertyShape.Text, Required: false, "The directory for the server's recovery records and passwords, on the same disk. The default is .holdfast-share/NAME at the top of the disk. Required on a shared volume."),
     ];
+
+    public IEnumerable<(string Key, int Format)> NewerKeysOf(ResourceSpec resource) =>
+        ServerAccess.NewerKeysOf(resource);
 
     public IEnumerable<SpecProblem> Validate(RoleSpec role, ResourceSpec resource)
     {
         string At(string property) => ResourceProperties.PathOf(role, resource, property);
         foreach (var problem in ResourceProperties.CheckChoice(role, resource, "protocol", Nfs, Smb)) yield return problem;
         foreach (var problem in ResourceProperties.CheckChoice(role, resource, "read-only", "yes", "no")) yield return problem;
+        foreach (var problem in ServerAccess.Validate(role, resource)) yield return problem;
         if (resource.Text("path") is null) yield return new(At("path"), "is empty; give the directory to share.");
         foreach (var property in (string[])["path", "state"])
         {
@@ -61,6 +68,7 @@ internal sealed class FileShareType : IResourceType
             foreach (var client in resource.List("clients").Where(client => client != "*" && !IPAddress.TryParse(client, out _) && !IPNetwork.TryParse(client, out _)))
                 yield return new(At("clients"), $"'{client}' is not an address, a network such as 10.0.0.0/24, or *.");
             if (!resource.List("users").IsEmpty) yield return new(At("users"), "applies only to smb.");
+            if (resource.Text(ServerAccess.Key) is not null) yield return new(At("no-auth"), "applies only to smb.");
             if (NetworkNameType.AddressesOf(role, resource).Count > 1) yield return new(At("depends-on"), "names more than one ip-address; an nfs server listens on one.");
         }
         else

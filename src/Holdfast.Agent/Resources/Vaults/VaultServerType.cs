@@ -27,16 +27,21 @@ internal sealed class VaultServerType : IResourceType
         new("quota", PropertyShape.Text, Required: false, "The size limit for all vaults together, such as 500G or 2T. The default is no limit."),
         new("tls-cert", PropertyShape.Text, Required: false, "The server's certificate chain, a PEM file on the role's disk or on every node. The default is no TLS."),
         new("tls-key", PropertyShape.Text, Required: false, "The private key, a PEM file. The default is the tls-cert file."),
-        new("users", PropertyShape.Text, Required: false, "The users file (see 'holdfast vault-server user'). Without it, all vaults are open to unauthenticated clients."),
+        new("users", PropertyShape.Text, Required: false,
+            "The users file (see 'holdfast vault-server user'). It is required, unless no-auth is set or the address "
+            + "is loopback, where root and 'user' can connect without it."),
+        ServerAccess.Rule("Whether anyone who can connect may read and change all vaults"),
         .. RunAs.Rules,
     ];
 
-    public IEnumerable<(string Key, int Format)> NewerKeysOf(ResourceSpec resource) => resource.Text("address") is null ? [] : [("address", 2)];
+    public IEnumerable<(string Key, int Format)> NewerKeysOf(ResourceSpec resource) =>
+        ServerAccess.NewerKeysOf(resource).Concat(resource.Text("address") is null ? [] : [("address", 2)]);
 
     public IEnumerable<SpecProblem> Validate(RoleSpec role, ResourceSpec resource)
     {
         string At(string property) => ResourceProperties.PathOf(role, resource, property);
         foreach (var problem in RunAs.Validate(role, resource)) yield return problem;
+        foreach (var problem in ServerAccess.Validate(role, resource)) yield return problem;
         foreach (var problem in ResourceProperties.CheckChoice(role, resource, "append-only", "yes", "no")) yield return problem;
         foreach (var problem in ResourceProperties.CheckPort(role, resource)) yield return problem;
         foreach (var property in (string[])["path", "tls-cert", "tls-key", "users"])
@@ -93,6 +98,7 @@ internal sealed class VaultServerType : IResourceType
             .. Option("--tls-cert", resource.Text("tls-cert")),
             .. Option("--tls-key", resource.Text("tls-key")),
             .. Option("--users", resource.Text("users")),
+            .. ServerAccess.IsOpen(resource) ? (string[])["--no-auth"] : [],
         ];
     }
 }

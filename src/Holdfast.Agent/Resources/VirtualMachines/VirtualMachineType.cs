@@ -90,7 +90,10 @@ internal sealed partial class VirtualMachineType : IResourceType
         {
             SinceFormat = 3,
         },
-        new("vnc", "The loopback ADDRESS:PORT of a VNC server for the screen. The default is none.")
+        new(
+            "vnc",
+            "The loopback ADDRESS:PORT of a VNC server for the screen, which needs no-auth. The default is none."
+        )
         {
             Requirement = text =>
                 IPEndPoint.TryParse(text, out var endpoint)
@@ -99,6 +102,7 @@ internal sealed partial class VirtualMachineType : IResourceType
                     ? null
                     : "a loopback address with a port of at least 5900, such as 127.0.0.1:5900",
         },
+        VmKeys.NoAuth,
     ];
 
     private static readonly RecoveryKey[] InPlaceKeys =

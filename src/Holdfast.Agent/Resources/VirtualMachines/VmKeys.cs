@@ -10,6 +10,16 @@ namespace Holdfast.Agent.Resources.VirtualMachines;
 /// <summary>The hardware keys that <c>virtual-machine</c> and <c>snapshot-vm</c> share.</summary>
 internal static partial class VmKeys
 {
+    public static RecoveryKey NoAuth { get; } =
+        RecoveryKey.Flag(
+            ServerAccess.Key,
+            "Let anyone who can connect to vnc control the VM, also on loopback: yes or no (the default)."
+        ) with
+        {
+            Option = null,
+            SinceFormat = ServerAccess.SinceFormat,
+        };
+
     public static RecoveryKey Memory { get; } =
         new("memory", "The guest's memory, from 16M to 4T. The default is 2G.")
         {

@@ -40,11 +40,15 @@ export const resourceTypes: { type: string; text: string; fields: PropertyField[
     { name: 'protocol', label: 'Protocol', required: true, choices: ['nfs', 'smb'] },
     { name: 'path', label: 'Directory', kind: 'directory', required: true, example: '/srv/data/share', help: 'Must be on a disk resource that this share depends on.' },
     { name: 'clients', label: 'NFS clients', kind: 'list', example: '10.0.0.0/24' },
+    { name: 'users', label: 'SMB users', kind: 'list', help: 'Required for SMB, unless guests are allowed.' },
+    { name: 'no-auth', label: 'Allow SMB guests', choices: ['no', 'yes'] },
   ] },
   { type: 'ocf', text: 'OCF resource agent', fields: [{ name: 'agent', label: 'Agent', required: true, example: 'ocf:heartbeat:IPaddr2', help: 'Runs as root. Add its parameters in the YAML editor.' }] },
   { type: 'vault-server', text: 'Vault server', fields: [
     { name: 'path', label: 'Directory', kind: 'directory', required: true, example: '/srv/vaults' },
     { name: 'port', label: 'Port', example: '8000' },
     { name: 'append-only', label: 'Append only', choices: ['no', 'yes'] },
+    { name: 'users', label: 'Users file', example: '/srv/vaults.users', help: 'See holdfast vault-server user.' },
+    { name: 'no-auth', label: 'Allow clients without credentials', choices: ['no', 'yes'] },
   ] },
 ];
