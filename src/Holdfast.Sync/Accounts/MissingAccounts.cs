@@ -2,7 +2,7 @@ using Holdfast.Sync.Model;
 
 namespace Holdfast.Sync.Accounts;
 
-/// <summary>The accounts for which an index has substitutes. They are stored as a cursor, after the format (1).</summary>
+/// <summary>The accounts for which an index has substitutes, stored as a cursor after the format (1).</summary>
 internal sealed class MissingAccounts(ISyncEndpoint endpoint)
 {
     private const string Key = "missing-accounts";

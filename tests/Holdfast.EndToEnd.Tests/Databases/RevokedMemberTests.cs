@@ -14,7 +14,9 @@ public sealed class RevokedMemberTests(ThreeDatabaseNodes lab) : IClassFixture<T
     {
         const string Keys = "on-standby-loss: block";
         var running = await lab.CreateDatabaseAsync("orders", "a, b", Keys);
-        var stopped = await lab.CreateDatabaseAsync("stock", "a, b", $"{Keys}, port: 5433");
+        var stopped = new ReplicatedDatabase(lab, "stock", "10.77.0.120", "a, b");
+        await stopped.ApplyAsync($"{Keys}, port: 5433");
+        await stopped.HealthyAsync();
         await running.SqlAsync("CREATE ROLE shop LOGIN PASSWORD 'its own'");
         var (old, application) = (await running.SqlAsync(Passwords), await PasswordOfShopAsync());
         var logins = new[] { await LoginAsync("orders", 5432), await LoginAsync("stock", 5433) };

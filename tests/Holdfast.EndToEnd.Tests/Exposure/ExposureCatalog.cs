@@ -27,7 +27,7 @@ internal static class ExposureCatalog
         ["network-name"] = "name: exposure, depends-on: [ip-address]",
         ["vault-server"] = $"path: {Private}/vaults, address: 127.0.0.1, user: root",
         ["fleet-server"] = $"path: /srv/disk, {Below}",
-        ["virtual-machine"] = $"disks: {Private}/disk.img, memory: 16M",
+        ["virtual-machine"] = $"disks: {Private}/disk.img, memory: 16M, accel: tcg",
         ["snapshot-mount"] = $"snapshot: latest, host: files, target: /srv/mounted, state: /srv/s1, {Vault}",
         ["instant-restore"] = $"snapshot: 'latest:{Private}/files', host: files, target: /srv/restored, {Vault}",
         ["iscsi-target"] = $"iqn: '{Iqn}', snapshots: latest, host: disk, address: 127.0.0.1, state: /srv/s2, {Vault}",

@@ -25,7 +25,7 @@ public sealed class ExposureCatalogTests
                 .Split(Read("commands.md"), "(?m)^#+ holdfast ")
                 .Where(section => Regex.IsMatch(section, @"(?m)\A.*\bserve|^\| `--(listen|vnc|allow-other)[ `]"))
                 .Select(section => section[..section.IndexOf('\n')])
-                .Where(command => command != "vault-server user")
+                .Where(command => command != "sync serve") // It uses standard input and output.
                 .Order(),
             ExposureCatalog.Commands.Keys.Order()
         );

@@ -11,6 +11,8 @@ namespace Holdfast.Management.Tests.People;
 [Tier(Tier.Quick), Area(Area.Management)]
 public sealed class IdentityTests
 {
+    private const string Fingerprint = "AB12AB12AB12AB12AB12AB12AB12AB12AB12AB12AB12AB12AB12AB12AB12AB12";
+
     private const string Issuer = "https://id.example.org";
     private static readonly DateTimeOffset Now = new(2026, 3, 1, 12, 0, 0, TimeSpan.Zero);
     private static readonly SsoSettings Sso = new(
@@ -75,7 +77,7 @@ public sealed class IdentityTests
     [Theory]
     [InlineData("user daemon", "user:daemon", null)]
     [InlineData("user daemon", "group:daemon", null)]
-    [InlineData("certificate ci", "certificate:ab12", "ci")]
+    [InlineData("certificate ci", "certificate:" + Fingerprint, "ci")]
     public void The_token_of_a_granted_account_follows_the_grant(string owner, string subject, string? label)
     {
         var grants = AccessRecord.Empty.With(new AccessGrant(subject, Operator, label));

@@ -124,7 +124,7 @@ public sealed class TokenCommandTests(DevService dev) : IClassFixture<DevService
         {
             var lines = (await dev.RunAsync(0, ["audit"])).Split('\n').Where(line => line.Contains("forgetful"));
             Assert.Contains("5 times", Assert.Single(lines, line => line.Contains("DELETE")));
-            Assert.Single(lines, line => line.Contains("sign in") && line.Contains("refused"));
+            Assert.Single(lines, line => line.Contains("sign-in") && line.Contains("refused"));
         });
     }
 
