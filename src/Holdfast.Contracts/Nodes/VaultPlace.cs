@@ -12,6 +12,9 @@ public static class VaultPlace
     public static bool IsOnServer(string text) =>
         TakesLogin(text) || text.StartsWith(SftpAddress.Scheme, StringComparison.Ordinal) || text.StartsWith(RcloneAddress.Scheme, StringComparison.Ordinal);
 
+    /// <summary>What a daily check reads by default where reading costs money: just under 100 MB.</summary>
+    public const string MeteredSample = "95M";
+
     /// <summary>Whether reading the vault may cost money.</summary>
     public static bool IsMetered(string text) => text.Split(':')[0] is "s3" or "rclone";
 
@@ -51,4 +54,8 @@ public static class VaultPlace
     /// <summary>The places among the arguments of a command, as they are written there.</summary>
     public static IEnumerable<string> AmongArguments(IEnumerable<string> arguments) =>
         arguments.Select(argument => argument.StartsWith("--", StringComparison.Ordinal) && argument.IndexOf('=', StringComparison.Ordinal) is > 0 and var equals ? argument[(equals + 1)..] : argument).Where(IsOnServer).Distinct();
+
+    /// <summary>Of two names for one vault, a directory counts, because it tells where the data is.</summary>
+    public static bool IsSecondName(string location, string other) =>
+        IsOnServer(location) == IsOnServer(other) ? string.CompareOrdinal(location, other) > 0 : IsOnServer(location);
 }

@@ -129,7 +129,7 @@ internal sealed class VaultOpener(FleetSecret secret, ReadLimits limits, string 
         if (machine.Record.Id.Length == 0)
             throw FleetErrors.MachineDamaged(machine.Name);
         using var password = new VaultPassword(secret.VaultPassword(machine.Record.Id));
-        var backend = new DirectoryBackend(machine.Vault.Directory);
+        var backend = VaultBackends.Open(new VaultUrl.Directory(machine.Vault.Directory));
         VaultOptions options = new() { ReadLimits = limits, IndexCache = cache };
         return await VaultRepository.OpenAsync(backend, password, options, stop);
     }

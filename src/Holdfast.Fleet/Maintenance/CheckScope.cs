@@ -18,7 +18,9 @@ internal sealed class CheckScope(FleetServices fleet, Machine machine)
         if (isRequested && !isMetered)
             return new() { Read = ReadSubset.All };
         var settings = fleet.Jobs.For(machine).Select(job => job.Job.CheckRead).DefaultIfEmpty().ToList();
-        if (settings.Find(text => text is not (null or PresenceOnly)) is { } share)
+        var isDaily = !(now - since < TimeSpan.FromHours(20));
+        var sample = isMetered && isDaily && settings.Contains(null) ? VaultPlace.MeteredSample : null;
+        if ((settings.Find(text => text is not (null or PresenceOnly)) ?? sample) is { } share)
         {
             var history = Path.Join(machine.Directory, $"checked-{vault.Config.Id[..8]}");
             return new() { Read = ReadSubset.Parse(share), History = ReadHistory.Open(history, vault.Config.Id) };

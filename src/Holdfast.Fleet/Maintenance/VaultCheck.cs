@@ -72,7 +72,7 @@ internal sealed class VaultCheck(FleetServices fleet, Machine machine)
                 .GroupBy(arrival => arrival.Run?.Job, (_, ofJob) => ofJob.Last());
             var gone = unreadable.Concat((state.Lost ?? []).Select(arrival => arrival.Id)).ToList();
             var error = ErrorOf(report) ?? (gone is [var id, ..] ? $"Snapshot {id[..8]} is missing or damaged." : null);
-            string[] packs = [.. report.DamagedPacks, .. report.Damage.UnreadablePacks];
+            string[] packs = [.. report.DamagedPacks, .. report.RefusedPacks.Select(pack => pack.ToString())];
             var isIndexWrong = packs.Length > 0 || !report.Damage.IndexFiles.IsEmpty;
             var isNew = state.Check?.Error is null || arrivals.Except(before).Any(arrival => arrival.IsDamaged);
             var losses = gone.Select(one => new SnapshotLoss(one, ["/"], IsTruncated: false)).Concat(report.Losses);

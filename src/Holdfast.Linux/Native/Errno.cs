@@ -28,9 +28,11 @@ public static class Errno
     public const int NotImplemented = 38;
     public const int NotEmpty = 39;
     public const int NoData = 61;
+    public const int BadMessage = 74;
     public const int NotSupported = 95;
     public const int NotConnected = 107;
     public const int Stale = 116;
+    public const int Corrupt = 117;
     public const int QuotaExceeded = 122;
 
     /// <summary>The exception for the last libc call that failed.</summary>

@@ -50,6 +50,8 @@ internal sealed class PolicyChecks(Policy policy, IReadOnlyList<PolicyVault> vau
         // The default prunes start before 05:00.
         job.Add("schedule", when ?? $"{PolicyNames.Spread(vault.Location, 60)} 6 * * *")
             .Add("zone", policy.Schedule.Zone);
+        if (canHeal && SamplesByDefault(vault))
+            read = VaultPlace.MeteredSample;
         if (read is not (null or PolicyVerification.ReadNone))
             job.Add("read", read).Add("history", $"/var/lib/holdfast/{job.Name}.read");
         if (!canHeal)
@@ -77,10 +79,19 @@ internal sealed class PolicyChecks(Policy policy, IReadOnlyList<PolicyVault> vau
         foreach (var vault in vaults.Where(IsMetered))
             yield return new(
                 "verification.checkRead",
-                $"is not set, and reading vault {vault.Name} may cost money, so its check only confirms that all "
-                    + "packs are present. To find corrupt data too, set a share such as 4%."
+                $"is not set, and reading vault {vault.Name} may cost money, so its check "
+                    + (
+                        SamplesByDefault(vault)
+                            ? "reads at most 100 MB a day"
+                            : "only confirms that all packs are present"
+                    )
+                    + ". To read more, set a share such as 4%."
             );
     }
+
+    // A schedule of the user's own may run many times a day.
+    private bool SamplesByDefault(PolicyVault vault) =>
+        IsMetered(vault) && ReadsByDefault && policy.Verification.CheckWhen is null;
 
     private bool IsCopyInDirectory(PolicyVault vault) =>
         policy.CopyTo(vault.Name) is not null && !VaultPlace.IsOnServer(vault.Location);

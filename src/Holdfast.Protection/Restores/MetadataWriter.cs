@@ -72,7 +72,7 @@ internal static unsafe class MetadataWriter
         if (getsAccessList && node.Type != NodeType.SymbolicLink) RemoveAccessList();
         var hasOwner = LibC.fchownat(thing.Number, &empty, node.Uid, node.Gid, LibC.AtEmptyPath) == 0;
         if (!hasOwner && !NeedsRoot()) Note("chown");
-        if (node.Type == NodeType.SymbolicLink) return wrong;
+        if (node is { Type: NodeType.SymbolicLink, ExtendedAttributes.Count: 0 }) return wrong;
 
         var mode = hasOwner ? NodeMode.ToLinux(node.Mode) : ModeFor(FileStat.Of(thing), node);
         if (!isPathOnly)
@@ -88,9 +88,11 @@ internal static unsafe class MetadataWriter
 
         fixed (byte* path = LinuxPath.Of(string.Create(CultureInfo.InvariantCulture, $"/proc/self/fd/{thing.Number}")).Terminated)
         {
-            if (thing.SetMode(mode) != 0) Note("chmod");
+            // This name leads to a symlink itself, and never to its target.
+            var isLink = node.Type == NodeType.SymbolicLink;
+            if (!isLink && thing.SetMode(mode) != 0) Note("chmod");
             SetAttributes(-1, path);
-            SetTimes(-1, path);
+            if (!isLink) SetTimes(-1, path);
         }
 
         return wrong;

@@ -2,6 +2,8 @@ using Holdfast.Protection.Backups;
 using Holdfast.Protection.Coverage;
 using Holdfast.Protection.Databases.Files;
 using Holdfast.Protection.Reporting;
+using Holdfast.Vault.Blobs;
+using Holdfast.Vault.Checking;
 using Holdfast.Vault.Repository;
 using Holdfast.Vault.Snapshots;
 using Holdfast.Vault.Trees;
@@ -44,7 +46,12 @@ public sealed record RestorePreflight(Snapshot Snapshot, string Directory, strin
         if (request.TargetAccess is not null && await roots.FindAsync(Directory, token) is { } top)
             accounts?.Apply(top);
 
-        var (source, survey) = await SurveyAsync(new VaultRestoreSource(vault), request, accounts, token);
+        HashSet<BlobId> cold = request.DryRun ? await ArchivedPacks.ListColdAsync(vault, token) : [],
+            needed = [];
+        Action<Node>? onFile = cold.Count == 0 ? null : NotePacks;
+        var (source, survey) = await SurveyAsync(new VaultRestoreSource(vault), request, accounts, onFile, token);
+        if (await ArchivedPacks.FindAsync(vault, needed, token) is { } archived)
+            throw archived;
         if (accounts?.DescribeConflicts(machine.IsLocal(HostName.Current, Cluster)) is { } conflicts)
             throw new HoldfastException(
                 ErrorKind.Conflict,
@@ -58,6 +65,15 @@ public sealed record RestorePreflight(Snapshot Snapshot, string Directory, strin
         return ReplacesSource || isWholeMachine || survey.PostgresDirectories.Count == 0
             ? request
             : await new PostgresCopies(this, request, await roots.ListAsync(token)).IsolateAsync(survey, warn, token);
+
+        void NotePacks(Node file)
+        {
+            foreach (var id in file.Content ?? [])
+            {
+                if (vault.Index.TryFind(BlobKind.Data, id, out var blob) && cold.Contains(blob.Pack))
+                    needed.Add(blob.Pack);
+            }
+        }
     }
 
     /// <summary>
@@ -73,7 +89,7 @@ public sealed record RestorePreflight(Snapshot Snapshot, string Directory, strin
         CancellationToken token
     )
     {
-        var (source, survey) = await SurveyAsync(image, request, accounts: null, token);
+        var (source, survey) = await SurveyAsync(image, request, accounts: null, onEntry: null, token);
         request = request with { Prepared = source };
         return ReplacesSource ? request : await new PostgresCopies(this, request, []).IsolateAsync(survey, warn, token);
     }
@@ -82,12 +98,13 @@ public sealed record RestorePreflight(Snapshot Snapshot, string Directory, strin
         IRestoreSource vault,
         RestoreRequest request,
         AccountMap? accounts,
+        Action<Node>? onEntry,
         CancellationToken token
     )
     {
         request.Selection.Validate();
         var (source, databases) = (new PreparedSource(vault), new RunningDatabaseGuard(request.Target));
-        var survey = new RestoreSurvey(source, request.Selection, accounts, databases);
+        var survey = new RestoreSurvey(source, request.Selection, accounts, databases) { OnEntry = onEntry };
         await survey.VisitAsync("/", request.Tree, token);
         databases.RequireNoDeletion(request);
         if (request is { DeleteIn: null, Overwrite: OverwriteMode.Always or OverwriteMode.IfChanged })

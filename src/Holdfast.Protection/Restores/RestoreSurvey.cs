@@ -15,6 +15,8 @@ internal sealed class RestoreSurvey(
     RunningDatabaseGuard databases
 )
 {
+    public Action<Node>? OnEntry { get; init; }
+
     /// <summary>Gets the PostgreSQL data directories, by their paths in the restored tree.</summary>
     public Dictionary<string, Tree> PostgresDirectories { get; } = [];
 
@@ -65,6 +67,7 @@ internal sealed class RestoreSurvey(
                 continue;
             isAnySelected = true;
             accounts?.Apply(node);
+            OnEntry?.Invoke(node);
             if (node.Type == NodeType.SymbolicLink && PostgresDirectories.Keys.Any(data => PathParts.IsIn(child, data)))
                 PostgresLinks.Add((child, node));
         }

@@ -38,6 +38,10 @@ internal static class BackendErrors
     public static HoldfastException Unreachable(IVaultBackend backend, string reason, Exception? inner = null) =>
         new(ErrorKind.Unavailable, "vault.unreachable", $"The vault {backend.Location} cannot be reached: {reason.TrimEnd('.')}.", "Check the address, the network and that the server is running.", inner);
 
+    /// <summary>The storage answered, and failed to deliver a file.</summary>
+    public static HoldfastException Fault(IVaultBackend backend, string reason, Exception? inner = null) =>
+        new FileFaultException(Unreachable(backend, reason, inner), reason);
+
     public static HoldfastException Absent(IVaultBackend backend) =>
         new(ErrorKind.Unavailable, "vault.unreachable", $"The vault {backend.Location} is no longer there.", "Check that its disk is mounted.");
 

@@ -76,6 +76,10 @@ public sealed class CachingBackend(IVaultBackend inner, string folder, long budg
             if (offset < 0 || offset + buffer.Length > content.Length) throw BackendErrors.TooShort(this, file, offset + buffer.Length);
             content.AsMemory((int)offset, buffer.Length).CopyTo(buffer);
         }
+        catch (HoldfastException damaged) when (damaged.InnerException is FileFaultException)
+        {
+            await inner.ReadAsync(file, offset, buffer, cancellationToken); // The bad sector may be elsewhere in it.
+        }
         finally
         {
             gate.Release();

@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using Holdfast.Linux.Accounts;
 using Holdfast.Linux.Files;
+using Holdfast.Linux.Native;
 using Holdfast.Vault.Blobs;
 using Microsoft.Win32.SafeHandles;
 
@@ -137,6 +138,12 @@ public sealed class DirectoryBackend : IVaultBackend
 
     /// <summary>Opens a file to be read from in pieces.</summary>
     internal Task<SafeFileHandle> OpenAsync(VaultFile file, CancellationToken cancellationToken) => Run(() => Open(file), cancellationToken);
+
+    internal Task DropCacheAsync(VaultFile file, CancellationToken cancellationToken) => Run(() =>
+    {
+        using var handle = Open(file);
+        _ = LibC.posix_fadvise(handle, 0, 0, LibC.DropCachedPages);
+    }, cancellationToken);
 
     /// <inheritdoc/>
     public bool ReleaseReserve() => RootDrop.WithRootFiles(_reserve.Release);

@@ -14,6 +14,8 @@ internal static class DirectoryErrors
         Errno.NoSpace or Errno.QuotaExceeded => BackendErrors.Full(backend, error),
         Errno.ReadOnlyFileSystem or Errno.AccessDenied or Errno.NotPermitted => BackendErrors.ReadOnly(backend, error.Message, error),
         Errno.NoSuchFile or Errno.NotAFolder => Gone(backend),
-        _ => BackendErrors.Unreachable(backend, error.Message, error), // EIO, ESTALE, a lost disk.
+        Errno.InputOutput or Errno.NoData or Errno.BadMessage or Errno.Corrupt =>
+            BackendErrors.Fault(backend, error.Message, error),
+        _ => BackendErrors.Unreachable(backend, error.Message, error), // ESTALE, a lost disk.
     };
 }

@@ -20,7 +20,7 @@ internal static class HttpBody
 
         if (length > Array.MaxLength) throw TooLong(backend, file, length);
         var content = new byte[length];
-        return await FillAsync(body, content, guard) == content.Length ? content : throw BackendErrors.TooShort(backend, file, length);
+        return await FillAsync(body, content, guard) == content.Length ? content : throw CutOff(backend, file);
     }
 
     /// <summary>Reads the answer to a request with <see cref="Range"/>.</summary>
@@ -34,12 +34,21 @@ internal static class HttpBody
         {
             var waste = new byte[Math.Min(skip, PieceBytes)];
             var count = await FillAsync(body, waste, guard);
-            if (count == 0) throw BackendErrors.TooShort(backend, file, offset + buffer.Length);
+            if (count == 0) throw Short();
             skip -= count;
         }
 
-        if (await FillAsync(body, buffer, guard) < buffer.Length) throw BackendErrors.TooShort(backend, file, offset + buffer.Length);
+        if (await FillAsync(body, buffer, guard) < buffer.Length) throw Short();
+
+        HoldfastException Short() =>
+            from + response.Content.Headers.ContentLength >= offset + buffer.Length
+                ? CutOff(backend, file)
+                : BackendErrors.TooShort(backend, file, offset + buffer.Length);
     }
+
+    /// <summary>The server announced more than it sent, which says nothing about the file's length.</summary>
+    public static HoldfastException CutOff(IVaultBackend backend, VaultFile file) =>
+        BackendErrors.Fault(backend, $"the download of {file} was interrupted.");
 
     public static RangeHeaderValue Range(long offset, int count) => new(offset, offset + count - 1);
 

@@ -62,6 +62,12 @@ internal sealed class HttpTransport : IDisposable
         {
             throw BackendErrors.Untrusted(backend, reason.Message, untrusted);
         }
+        catch (Exception error)
+            when (request.Method == HttpMethod.Get && (error is IOException || error.InnerException is IOException))
+        {
+            // A server that cannot read on has no other way to say so.
+            throw BackendErrors.Fault(backend, error.GetBaseException().Message, error);
+        }
         catch (Exception error) when (error is HttpRequestException or IOException)
         {
             throw BackendErrors.Unreachable(backend, error.GetBaseException().Message, error);

@@ -27,7 +27,11 @@ internal static class RcloneErrors
         var own = Array.FindAll(log, line => line.Contains(file.Name, StringComparison.Ordinal));
         var cause = VaultProgram.Quote(own.Length > 0 ? own : log);
         if (own.Length == 0)
-            return log.Length == 0 ? error : BackendErrors.Unreachable(backend, cause, error);
+            return log.Length > 0 ? BackendErrors.Unreachable(backend, cause, error)
+                : error is FileFaultException fault ? fault.Outage
+                : error;
+        if (!isChange && Array.Exists(own, line => ProgramErrors.Mentions(line, "input/output error")))
+            return BackendErrors.Fault(backend, cause, error);
 
         if (isChange && ProgramErrors.Mentions(cause, FullPhrases))
             return BackendErrors.Full(backend, error);

@@ -64,7 +64,7 @@ public sealed class RestBackend : IVaultBackend
         {
             HttpStatusCode.OK => await HttpBody.ReadAllAsync(this, file, response, guard),
             HttpStatusCode.NotFound => throw BackendErrors.Missing(this, file),
-            _ => throw Refused(response),
+            _ => throw NotGiven(response),
         }, cancellationToken);
 
     /// <inheritdoc/>
@@ -82,7 +82,7 @@ public sealed class RestBackend : IVaultBackend
                 case HttpStatusCode.NotFound:
                     throw BackendErrors.Missing(this, file);
                 default:
-                    throw Refused(response);
+                    throw NotGiven(response);
             }
         }, cancellationToken);
 
@@ -185,6 +185,11 @@ public sealed class RestBackend : IVaultBackend
         prepare?.Invoke(request);
         return await _http.SendAsync(this, request, read, cancellationToken);
     }
+
+    private HoldfastException NotGiven(HttpResponseMessage response) =>
+        response.StatusCode == HttpStatusCode.InternalServerError
+            ? BackendErrors.Fault(this, $"the server returned 500 {response.ReasonPhrase}.")
+            : Refused(response);
 
     private HoldfastException Refused(HttpResponseMessage response) => response.StatusCode switch
     {

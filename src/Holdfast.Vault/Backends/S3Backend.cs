@@ -115,7 +115,8 @@ public sealed class S3Backend : IVaultBackend
             {
                 if (found is not { Key: { } key, Size: >= 0 and var length }) throw BackendErrors.Unreachable(this, "its listing has an object without a name or a length.");
                 var name = key[(key.LastIndexOf('/') + 1)..];
-                if (VaultLayout.IsName(name)) entries.Add(new(new(kind, name), length));
+                var isCold = found.StorageClass?.Value is "GLACIER" or "DEEP_ARCHIVE";
+                if (VaultLayout.IsName(name)) entries.Add(new(new(kind, name), length) { IsCold = isCold });
             }
 
             next = page.IsTruncated == true ? page.NextContinuationToken : null;
@@ -168,7 +169,8 @@ public sealed class S3Backend : IVaultBackend
     private async Task FillAsync(VaultFile file, GetObjectResponse answer, Memory<byte> buffer, StallGuard guard)
     {
         guard.Progress();
-        if (await HttpBody.FillAsync(answer.ResponseStream, buffer, guard) < buffer.Length) throw BackendErrors.Unreachable(this, $"the download of {file} was interrupted.");
+        if (await HttpBody.FillAsync(answer.ResponseStream, buffer, guard) < buffer.Length)
+            throw HttpBody.CutOff(this, file);
     }
 
     // False when the server knows no conditions.
@@ -241,7 +243,11 @@ public sealed class S3Backend : IVaultBackend
         {
             throw BackendErrors.Untrusted(this, untrusted.Message, error);
         }
-        catch (Exception error) when (error is AmazonClientException or AmazonServiceException or HttpRequestException or IOException)
+        catch (IOException error)
+        {
+            throw BackendErrors.Fault(this, error.Message, error);
+        }
+        catch (Exception error) when (error is AmazonClientException or AmazonServiceException or HttpRequestException)
         {
             throw BackendErrors.Unreachable(this, error.Message, error);
         }
@@ -253,6 +259,8 @@ public sealed class S3Backend : IVaultBackend
 
     private HoldfastException NotGiven(VaultFile file, AmazonS3Exception answer) => IsMissing(answer) ? BackendErrors.Missing(this, file)
         : answer.ErrorCode == "InvalidObjectState" ? BackendErrors.Unreadable(this, file, "it is in an archive storage class and must be restored first", answer)
+        : answer.StatusCode == HttpStatusCode.InternalServerError || answer.ErrorCode == "SlowDownRead" // MinIO's EIO.
+            ? BackendErrors.Fault(this, S3Errors.Cause(answer), answer)
         : Refused(answer);
 
     private HoldfastException Refused(AmazonServiceException answer, bool isWrite = false) =>

@@ -69,12 +69,18 @@ internal sealed class S3Connection(S3Endpoint initial, AWSCredentials credential
     {
         private const int MaxErrorBytes = 1 << 20;
 
+        private static bool IsMd5(string text) => text.Length == 32 && text.All(char.IsAsciiHexDigit);
+
         protected override async Task<HttpResponseMessage> SendAsync(
             HttpRequestMessage request,
             CancellationToken cancellationToken
         )
         {
             var response = await base.SendAsync(request, cancellationToken);
+
+            // The SDK decodes an ETag as an MD5 sum, and crashes on one that is none.
+            if (response.Headers.NonValidated.TryGetValues("ETag", out var tag) && !IsMd5(tag.ToString().Trim('"')))
+                response.Headers.Remove("ETag");
             if (response.StatusCode is not (HttpStatusCode.MovedPermanently or HttpStatusCode.BadRequest))
                 return response;
 

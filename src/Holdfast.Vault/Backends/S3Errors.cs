@@ -87,7 +87,7 @@ internal static class S3Errors
         );
 
     // The text comes from the server and ends up in terminals and logs.
-    private static string Cause(AmazonServiceException response)
+    public static string Cause(AmazonServiceException response)
     {
         var text = string.IsNullOrEmpty(response.ErrorCode)
             ? $"HTTP {(int)response.StatusCode} without an S3 error code"

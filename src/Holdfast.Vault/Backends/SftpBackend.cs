@@ -167,7 +167,7 @@ public sealed class SftpBackend : IVaultBackend
         {
             throw error.Status == SftpStatus.PermissionDenied
                 ? BackendErrors.Unreadable(this, file, error.Message, error)
-                : BackendErrors.Unreachable(this, $"the server could not read {file}: {error.Message}", error);
+                : BackendErrors.Fault(this, $"the server could not read {file}: {error.Message}", error);
         }
         catch (IOException error)
         {

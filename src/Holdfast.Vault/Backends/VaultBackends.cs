@@ -17,6 +17,7 @@ public static class VaultBackends
             VaultUrl.Rclone rclone => new RcloneBackend(rclone, options),
             _ => throw new InvalidOperationException($"no back end for {url}"),
         };
+        backend = new DamageProbingBackend(backend, options.Time);
         if (options.Lease is { } lease)
             backend = new LeasedBackend(backend, lease);
         if (options.UploadBytesPerSecond is not null || options.DownloadBytesPerSecond is not null)

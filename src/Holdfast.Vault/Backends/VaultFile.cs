@@ -45,4 +45,8 @@ public readonly record struct VaultFile(VaultFileKind Kind, string Name)
 /// <summary>A file as a listing shows it.</summary>
 /// <param name="File">Which.</param>
 /// <param name="Length">Its length in bytes.</param>
-public readonly record struct VaultFileEntry(VaultFile File, long Length);
+public readonly record struct VaultFileEntry(VaultFile File, long Length)
+{
+    /// <summary>Gets whether it is in an archive storage class. It may have been restored for a while.</summary>
+    public bool IsCold { get; init; }
+}

@@ -36,6 +36,13 @@ public sealed record CheckReport(IReadOnlyList<VaultProblem> Problems, int Snaps
     /// <summary>Gets the blobs that snapshots need and no intact pack has.</summary>
     internal IReadOnlyCollection<BlobHandle> Needed { get; init; } = [];
 
+    /// <summary>Gets the packs that the storage refused to deliver.</summary>
+    internal IReadOnlyCollection<BlobId> RefusedPacks { get; init; } = [];
+
+    /// <summary>Gets the number of errors, without those about files that are archived or may not be read.</summary>
+    [System.Text.Json.Serialization.JsonIgnore]
+    public int DamageErrors => Errors().Count(error => !Checking.Problems.IsRefusal(error));
+
     internal IReadOnlyCollection<string> DamagedSnapshots { get; init; } = [];
 
     public IReadOnlyList<VaultProblem> Errors() => [.. Problems.Where(problem => problem.Kind == ProblemKind.Error)];

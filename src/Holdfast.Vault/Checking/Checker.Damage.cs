@@ -60,7 +60,6 @@ public sealed partial class Checker
         HashSet<BlobId> suspects =
         [
             .. _known.Damage.LostPacks,
-            .. VaultDamage.IdsOf(_known.Damage.UnreadablePacks),
             .. _damagedPacks,
             .. _unavailable.Keys.SelectMany(blob => vault.Index.FindAll(blob.Kind, blob.Id), (_, copy) => copy.Pack),
             .. FindSubstitutes(),
@@ -117,7 +116,11 @@ public sealed partial class Checker
         {
             Losses = [.. losses.Select(one => one.Loss)],
             Known = _known,
-            Damage = DamageOf(report.Errors(), snapshots) with { ReplacedSnapshots = [.. replaced] },
+            Damage = DamageOf([.. report.Errors().Where(error => !Problems.IsRefusal(error))], snapshots) with
+            {
+                ReplacedSnapshots = [.. replaced],
+            },
+            RefusedPacks = [.. _unreadablePacks],
             Needed = needed,
             DamagedSnapshots = [.. DamagedFiles(VaultFileKind.Snapshot)],
         };
@@ -159,7 +162,6 @@ public sealed partial class Checker
             Summary = errors.Select(error => $"{error.File}: {error.Message}").Min(StringComparer.Ordinal),
             MissingPacks = VaultDamage.NamesOf(_missingPacks),
             DamagedPacks = VaultDamage.NamesOf(_damagedPacks),
-            UnreadablePacks = VaultDamage.NamesOf(_unreadablePacks),
             IndexFiles = [.. DamagedFiles(VaultFileKind.Index)],
             FailedTests = tests.RemoveRange(tests.Keys.Except(snapshots.Select(snapshot => snapshot.Id))),
         };

@@ -18,6 +18,7 @@ public sealed partial class Checker(VaultRepository vault, TimeProvider time, IP
 
     private readonly ConcurrentQueue<VaultProblem> _problems = [];
     private readonly ConcurrentDictionary<BlobId, bool> _badTrees = [];
+    private readonly List<BlobId> _coldPacks = [];
     private IReadOnlyList<BlobId> _unlisted = [];
     private bool[] _used = []; // By position in the index.
 
@@ -37,6 +38,8 @@ public sealed partial class Checker(VaultRepository vault, TimeProvider time, IP
         var packs = await CheckPacksAsync(cancellationToken);
         var (read, bytes, trusted) = await CheckTreesAndDataAsync(snapshots, packs, options, cancellationToken);
         await VerifySuspectsAsync(packs, options, cancellationToken);
+        if (await ArchivedPacks.FindAsync(vault, _coldPacks, cancellationToken) is { } archived)
+            Add(Problems.PacksArchived(archived));
         foreach (var pack in _unlisted) Add(Problems.PackUnlisted(pack, isMissed: !_badTrees.IsEmpty));
         var (unusedBlobs, unusedBytes) = CountUnused();
         CheckReport figures = new([], snapshots.Count, packs.Count, read, bytes, trusted, unusedBlobs, unusedBytes);
@@ -71,6 +74,10 @@ public sealed partial class Checker(VaultRepository vault, TimeProvider time, IP
             try
             {
                 if (!VaultKeys.IsWhole(entry.File, await vault.Backend.LoadAsync(entry.File, cancellationToken))) Add(Problems.KeyDamaged(entry.File));
+            }
+            catch (HoldfastException damaged) when (damaged.Kind == ErrorKind.Conflict)
+            {
+                Add(Problems.KeyDamaged(entry.File));
             }
             catch (HoldfastException gone) when (gone.Kind == ErrorKind.NotFound)
             {
@@ -126,7 +133,7 @@ public sealed partial class Checker(VaultRepository vault, TimeProvider time, IP
     /// <summary>Compares the packs that are there with those that the index lists.</summary>
     private async Task<IReadOnlyDictionary<BlobId, long>> CheckPacksAsync(CancellationToken cancellationToken)
     {
-        var packs = await Pruner.ListPacksAsync(vault, cancellationToken);
+        var packs = await Pruner.ListPacksAsync(vault, _coldPacks, cancellationToken);
         Dictionary<BlobId, PackUsage> listed = [];
         foreach (var blob in IndexEntries.Once(vault.Index))
         {

@@ -85,6 +85,12 @@ internal static class PackVerifier
             foreach (var blob in blobs.AsSpan(next)) damaged.Add(Problems.BlobDamaged(blob, "it extends past the end of the pack"));
             if (header is not null) ofHeader = await CompareHeaderAsync(pack, blobs, header);
         }
+        catch (HoldfastException error) when (error.InnerException is FileFaultException)
+        {
+            lost.Clear();
+            lost.AddRange(await FindLostAsync(vault, blobs, cancellationToken));
+            return [Problems.PackDamaged(pack, error.Message)];
+        }
         catch (HoldfastException error) when (!BackendErrors.AffectsWholeVault(error))
         {
             return [Problems.PackUnreadable(pack, error)];
@@ -95,6 +101,26 @@ internal static class PackVerifier
         }
 
         return new BlobId(hash.GetHashAndReset()) == pack ? [.. ofHeader, .. damaged] : [Problems.PackDamaged(pack, "its SHA-256 checksum does not match its name"), .. ofHeader, .. damaged];
+    }
+
+    // A bad sector costs only the blobs on it.
+    private static async Task<List<PackedBlob>> FindLostAsync(
+        VaultRepository vault, PackedBlob[] blobs, CancellationToken cancellationToken)
+    {
+        List<PackedBlob> lost = [];
+        foreach (var blob in blobs)
+        {
+            try
+            {
+                await vault.VerifyBlobsAsync(blob.Pack, [blob], cancellationToken);
+            }
+            catch (HoldfastException error) when (VaultErrors.IsLoss(error))
+            {
+                lost.Add(blob);
+            }
+        }
+
+        return lost;
     }
 
     private static PackedBlob[] InPackOrder(IReadOnlyList<PackedBlob> blobs)

@@ -50,6 +50,13 @@ internal static class Problems
 
     public static VaultProblem PackUnreadable(BlobId pack, HoldfastException error) => Error("check.pack-unreadable", Pack(pack), error.Message, "Its content could not be verified.");
 
+    public static VaultProblem PacksArchived(HoldfastException error) =>
+        Error("check.packs-archived", "data/", error.Message, error.Hint!);
+
+    /// <summary>Whether the storage refused a file that may be intact. That is never recorded as damage.</summary>
+    public static bool IsRefusal(VaultProblem problem) =>
+        problem.Code is "check.pack-unreadable" or "check.packs-archived";
+
     public static VaultProblem BlobDamaged(PackedBlob blob, string what) =>
         Error("check.blob-damaged", Pack(blob.Pack),
             $"the {Name(blob.Kind)} blob {blob.Id} at {blob.Offset} is damaged: {what}", RepairPacks);

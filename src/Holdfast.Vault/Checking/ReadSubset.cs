@@ -52,7 +52,8 @@ public abstract record ReadSubset
         List<BlobId> chosen = [];
         foreach (var pack in ordered.OrderBy(pack => lastRead(pack) ?? DateTimeOffset.MinValue))
         {
-            if (wanted <= 0 && chosen.Count > 0) break;
+            // A size is a limit, as on storage that bills for each byte.
+            if ((this is Amount ? packs[pack] > wanted : wanted <= 0) && chosen.Count > 0) break;
             chosen.Add(pack);
             wanted -= packs[pack];
         }

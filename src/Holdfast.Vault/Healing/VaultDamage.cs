@@ -29,13 +29,6 @@ public sealed record VaultDamage
         init => field = value ?? [];
     } = [];
 
-    /// <summary>Gets the packs that could not be verified, but may be intact.</summary>
-    public ImmutableSortedSet<string> UnreadablePacks
-    {
-        get;
-        init => field = value ?? [];
-    } = [];
-
     public ImmutableSortedSet<string> IndexFiles
     {
         get;
@@ -86,7 +79,6 @@ public sealed record VaultDamage
             Summary = Summary ?? other.Summary,
             MissingPacks = MissingPacks.Union(other.MissingPacks),
             DamagedPacks = DamagedPacks.Union(other.DamagedPacks),
-            UnreadablePacks = UnreadablePacks.Union(other.UnreadablePacks),
             IndexFiles = IndexFiles.Union(other.IndexFiles),
             ReplacedSnapshots = ReplacedSnapshots.Union(other.ReplacedSnapshots),
             FailedTests = FailedTests.SetItems(other.FailedTests),

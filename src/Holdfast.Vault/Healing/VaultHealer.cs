@@ -68,12 +68,7 @@ public sealed class VaultHealer(VaultRepository vault, TimeProvider time)
                 break;
 
             // The damaged packs are named too, in case their record could not be written.
-            BlobId[] verify =
-            [
-                .. vault.Index.Packs.Except(oldPacks),
-                .. last.Damage.LostPacks,
-                .. VaultDamage.IdsOf(last.Damage.UnreadablePacks),
-            ];
+            BlobId[] verify = [.. vault.Index.Packs.Except(oldPacks), .. last.Damage.LostPacks, .. last.RefusedPacks];
             last = await CheckAsync(new() { AlsoRead = verify }, token);
         }
 

@@ -145,6 +145,20 @@ public sealed class VaultLock : IAsyncDisposable
         return true;
     }, cancellationToken);
 
+    /// <summary>Whether other storage is this vault under another name. A duplicate has the same ID.</summary>
+    public async Task<bool> AppearsInAsync(IVaultBackend other, CancellationToken cancellationToken)
+    {
+        await _gate.WaitAsync(cancellationToken); // A refresh gives the lock another name.
+        try
+        {
+            return await other.LengthAsync(new(VaultFileKind.Lock, _name), cancellationToken) is not null;
+        }
+        finally
+        {
+            _gate.Release();
+        }
+    }
+
     /// <summary>Gives it back.</summary>
     public async ValueTask DisposeAsync()
     {

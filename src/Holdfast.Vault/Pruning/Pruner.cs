@@ -53,13 +53,24 @@ public sealed class Pruner(VaultRepository vault, TimeProvider time, IProgress<P
         return WithVersioning(planned);
     }
 
-    internal static async Task<Dictionary<BlobId, long>> ListPacksAsync(VaultRepository vault, CancellationToken token)
+    internal static Task<Dictionary<BlobId, long>> ListPacksAsync(VaultRepository vault, CancellationToken token) =>
+        ListPacksAsync(vault, cold: null, token);
+
+    /// <param name="cold">Receives those in an archive storage class.</param>
+    internal static async Task<Dictionary<BlobId, long>> ListPacksAsync(
+        VaultRepository vault,
+        List<BlobId>? cold,
+        CancellationToken token
+    )
     {
         Dictionary<BlobId, long> packs = [];
         await foreach (var entry in vault.Backend.ListAsync(VaultFileKind.Pack, token))
         {
-            if (BlobId.TryParse(entry.File.Name, out var pack))
-                packs[pack] = entry.Length;
+            if (!BlobId.TryParse(entry.File.Name, out var pack))
+                continue;
+            packs[pack] = entry.Length;
+            if (entry.IsCold)
+                cold?.Add(pack);
         }
 
         return packs;
@@ -146,7 +157,7 @@ public sealed class Pruner(VaultRepository vault, TimeProvider time, IProgress<P
         progress?.Report(new(PruneStage.Plan, 0, 0));
         var (snapshots, used) = (new SnapshotScan(vault), new UsedBlobs());
         var names = await snapshots.ListNewAsync(stop);
-        await vault.LoadIndexAsync(stop);
+        await vault.LoadIndexAsync(unreadable: null, stop);
         await vault.VerifyCachedIndexFilesAsync(stop);
         await snapshots.WalkAsync(names.Except(gone.Select(snapshot => snapshot.Id)), used.Add, stop);
         try

@@ -39,7 +39,8 @@ public static class VaultErrors
             file.Kind == VaultFileKind.Snapshot ? DamagedSnapshotHint(file.Name) : CheckHint, inner);
 
     public static string DamagedSnapshotHint(string id) =>
-        $"Restore the file from a copy of the vault, or remove it: holdfast vault forget {id}";
+        "Heal it from a copy of the vault with 'holdfast vault repair --from VAULT', or remove it: "
+        + $"holdfast vault forget {id}";
 
     public static HoldfastException BlobMissing(IVaultBackend backend, BlobKind kind, BlobId id) =>
         new(ErrorKind.NotFound, "blob.missing", $"The vault {backend.Location} has no {Name(kind)} blob {id} in its index.", "Check the vault: holdfast vault check");

@@ -183,5 +183,9 @@ public sealed class VaultKeys
         {
             return null; // Removed since it was listed.
         }
+        catch (HoldfastException damaged) when (damaged.Kind == ErrorKind.Conflict)
+        {
+            return []; // Not whole, like a file with a wrong checksum. Another key may open the vault.
+        }
     }
 }

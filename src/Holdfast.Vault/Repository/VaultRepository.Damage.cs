@@ -19,7 +19,10 @@ public sealed partial class VaultRepository
     /// <summary>Whether nothing below a tree is known to be lost. It reads only if damage is on record.</summary>
     public async Task<bool> CanReuseAllAsync(BlobId tree, CancellationToken token)
     {
-        if (Records.Damage is { Errors: 0, MissingPacks: [], DamagedPacks: [], IndexFiles: [] })
+        if (
+            Records.Damage is { Errors: 0, MissingPacks: [], DamagedPacks: [], IndexFiles: [] }
+            && SkippedIndexFiles.Count == 0
+        )
             return true;
         var needed = new NeededBlobs(this, [new(BlobKind.Tree, tree)]);
         await needed.UpdateAsync(token);
@@ -29,8 +32,14 @@ public sealed partial class VaultRepository
     /// <summary>Until the index is loaded again, deduplicates only against packs that are confirmed to exist.</summary>
     /// <param name="warn">Receives a sentence for each lost pack. The next flush records it in the vault.</param>
     /// <param name="onlyAfterDamage">Whether to begin only when a read meets a lost pack.</param>
-    public void ConfirmPacks(Action<string>? warn, TimeProvider time, bool onlyAfterDamage = false) =>
+    public void ConfirmPacks(Action<string>? warn, TimeProvider time, bool onlyAfterDamage = false)
+    {
+        foreach (var name in _sink.Confirmation is null ? SkippedIndexFiles.Except(Records.Damage.IndexFiles) : [])
+            warn?.Invoke(
+                $"The vault's file index/{name} is damaged, so its data is stored again. Run 'holdfast vault check'."
+            );
         (_sink.Confirmation ??= new(this, warn, time)).IsActive |= !onlyAfterDamage;
+    }
 
     /// <summary>Marks the packs of these blobs that are gone as lost, if packs are being confirmed.</summary>
     internal async Task ConfirmAsync(IEnumerable<BlobHandle> blobs, CancellationToken token)

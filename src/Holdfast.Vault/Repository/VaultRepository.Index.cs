@@ -16,19 +16,30 @@ public sealed partial class VaultRepository
     /// <summary>Gets the directory of the index cache, if the loaded index uses it.</summary>
     public string? IndexCacheDirectory => Index.HasTables ? _indexCache!.Root : null;
 
-    /// <summary>Makes the index ready for lookups.</summary>
-    /// <exception cref="HoldfastException"><c>vault.damaged</c> names the file that cannot be read.</exception>
-    public Task LoadIndexAsync(CancellationToken cancellationToken) => LoadIndexAsync(null, cancellationToken);
+    /// <summary>Makes the index ready for lookups. A backup stores again what only a damaged file listed.</summary>
+    public async Task LoadIndexAsync(CancellationToken cancellationToken)
+    {
+        await ReloadIndexAsync(_indexCache, Skip, skipsEmpty: true, cancellationToken);
+
+        void Skip(VaultFile file, HoldfastException error)
+        {
+            if (error.Kind != ErrorKind.Conflict)
+                throw error;
+            Index.Add(file.Name, new IndexContents());
+            lock (SkippedIndexFiles)
+                SkippedIndexFiles.Add(file.Name);
+        }
+    }
 
     /// <param name="unreadable">
-    /// Receives each index file that is damaged or gone; null to fail. Only a reader may continue without one.
+    /// Receives each index file that is damaged or gone; null to fail, as whoever removes data must.
     /// </param>
     public Task LoadIndexAsync(Action<VaultFile, HoldfastException>? unreadable, CancellationToken cancellationToken) =>
-        ReloadIndexAsync(_indexCache, unreadable, cancellationToken);
+        ReloadIndexAsync(_indexCache, unreadable, skipsEmpty: unreadable is null, cancellationToken);
 
     /// <summary>Reads every index file into memory, so that the index can also be enumerated.</summary>
     public Task LoadWholeIndexAsync(CancellationToken cancellationToken) =>
-        ReloadIndexAsync(cache: null, unreadable: null, cancellationToken);
+        ReloadIndexAsync(cache: null, unreadable: null, skipsEmpty: true, cancellationToken);
 
     /// <summary>Compares the index files that the cache answers for with their checksums.</summary>
     /// <exception cref="HoldfastException"><c>vault.damaged</c>.</exception>
@@ -42,13 +53,14 @@ public sealed partial class VaultRepository
     internal async Task ReloadIndexAsync(
         IndexCache? cache,
         Action<VaultFile, HoldfastException>? unreadable,
+        bool skipsEmpty,
         CancellationToken cancellationToken
     )
     {
         Index.Clear();
         var files = await ListIndexFilesAsync(cancellationToken);
         await LoadDamageAsync(files, cancellationToken);
-        SkipFilesWithoutPacks(files, skipsEmpty: unreadable is null);
+        SkipFilesWithoutPacks(files, skipsEmpty);
         if (cache is not null)
             Index.SetTables(await cache.OpenAsync(files, cancellationToken));
         var atOnce = Backend.IsNear ? Math.Min(IndexesReadAtOnce, Environment.ProcessorCount) : IndexesReadAtOnce;

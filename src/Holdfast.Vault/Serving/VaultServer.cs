@@ -129,7 +129,8 @@ public sealed partial class VaultServer : IAsyncDisposable
             }
 
             http.Response.Clear();
-            http.Response.StatusCode = RestProtocol.StatusOf(code);
+            http.Response.StatusCode =
+                error is FileFaultException ? StatusCodes.Status500InternalServerError : RestProtocol.StatusOf(code);
             await http.Response.WriteAsync(code, http.RequestAborted); // The message names folders of this machine.
         }
     }

@@ -33,6 +33,9 @@ public enum Fault
     /// <summary>What is read has a flipped bit in its middle.</summary>
     FlippedBit,
 
+    /// <summary>The storage answers with an I/O error.</summary>
+    BadSector,
+
     /// <summary>It is done after <see cref="FaultyBackend.SlowFor"/>.</summary>
     Slow,
 
@@ -163,6 +166,7 @@ public sealed class FaultyBackend(IVaultBackend inner, Func<BackendCall, Fault> 
         if (fault == Fault.Gone) _isGone = true;
         if (_isGone || fault == Fault.Unreachable) throw BackendErrors.Unreachable(this, $"a fault was wanted for {operation} of {file}.");
         if (fault == Fault.Forbidden) throw operation is BackendOperation.Load or BackendOperation.Read ? BackendErrors.Unreadable(this, file, "a fault was wanted") : BackendErrors.ReadOnly(this, "a fault was wanted");
+        if (fault == Fault.BadSector) throw BackendErrors.Fault(this, "Input/output error");
         if (fault == Fault.Full) throw BackendErrors.Full(this);
         if (fault == Fault.Slow) await Task.Delay(SlowFor, time ?? TimeProvider.System, cancellationToken);
         var result = await call(fault);

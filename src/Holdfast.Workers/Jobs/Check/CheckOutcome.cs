@@ -46,7 +46,7 @@ internal sealed class CheckOutcome(Action<string> log)
             figures["logGaps"] = gaps.Count;
         WorkerMessage.Result result = after.IsSound
             ? new(Completed: true, Summarize(report) + (gaps is [var first, ..] ? $". {first.Message}" : ""))
-            : new(Completed: false, Summarize(errors), ErrorClass.Permanent);
+            : new(Completed: false, Summarize(errors, report.After.DamageErrors > 0), ErrorClass.Permanent);
         return result with { Figures = figures.ToImmutableSortedDictionary(StringComparer.Ordinal) };
     }
 
@@ -55,8 +55,8 @@ internal sealed class CheckOutcome(Action<string> log)
         + $"no errors in {Plural.Of(report.After.Snapshots, "snapshot")} and {Plural.Of(report.After.Packs, "pack")}, "
         + $"of which {Plural.Of(report.Before.PacksRead, "was", "were")} read";
 
-    private static string Summarize(IReadOnlyList<VaultProblem> errors) =>
-        "the vault is damaged: "
+    private static string Summarize(IReadOnlyList<VaultProblem> errors, bool isDamaged) =>
+        (isDamaged ? "the vault is damaged: " : "parts of the vault cannot be read: ")
         + string.Join("; ", errors.Take(ErrorsInReason))
         + (errors.Count > ErrorsInReason ? $"; and {errors.Count - ErrorsInReason} more" : "");
 }
