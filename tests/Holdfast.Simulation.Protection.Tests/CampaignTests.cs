@@ -36,6 +36,8 @@ public sealed class CampaignTests
     [InlineData(Mistake.VerdictTrustsRuns, Invariant.ProtectedRestores)]
     [InlineData(Mistake.RenameStartsNewHistory, Invariant.ManagedOrListed)]
     [InlineData(Mistake.RecoveryIgnoresForks, Invariant.RecoveryReachesPoint)]
+    [InlineData(Mistake.LostMountUnnoticed, Invariant.ProtectedRestores)]
+    [InlineData(Mistake.ReadErrorIsOutage, Invariant.ProtectedRestores)]
     [Slow]
     internal void A_fault_of_the_release_that_is_put_back_is_found(Mistake mistake, Invariant broken) =>
         Assert.Contains(Enumerable.Range(1, 30), seed => Scenario.Of(seed).Play(mistake).Failure?.Invariant == broken);

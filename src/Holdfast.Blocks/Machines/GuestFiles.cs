@@ -1,3 +1,5 @@
+using System.Text;
+using Holdfast.Linux.Native;
 using Holdfast.Protection.Machines;
 
 namespace Holdfast.Blocks.Machines;
@@ -30,6 +32,9 @@ internal static class GuestFiles
         if (await machine.ReadTextAsync(Crypttab, cancellationToken) is { } crypttab)
             Write(root, Crypttab, string.Concat(crypttab.Split('\n').Select(line => $"# {line}\n")));
 
+        if (UsesSelinux(await machine.ReadTextAsync("/etc/selinux/config", cancellationToken)))
+            RequestLabels(root);
+
         // A virtual card with an original's MAC address gets its name, and so its settings.
         var links = Directory.CreateDirectory(RestoredPath.Of(root, LinkDirectory));
         foreach (var stale in links.GetFiles($"{LinkPrefix}*.link"))
@@ -42,6 +47,26 @@ internal static class GuestFiles
                 $"[Match]\nPermanentMACAddress={card.Mac}\n\n[Link]\nName={card.Name}\n"
             );
         }
+    }
+
+    internal static bool UsesSelinux(string? config) =>
+        config
+            ?.Split('\n', StringSplitOptions.TrimEntries)
+            .LastOrDefault(line => line.StartsWith("SELINUX=", StringComparison.Ordinal))
+            is { } mode
+        && !mode.Contains("disabled", StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>Only the guest's policy knows the labels, so its first boot sets all but the root's.</summary>
+    internal static unsafe void RequestLabels(string root)
+    {
+        Write(root, "/.autorelabel", "");
+        var label = "system_u:object_r:root_t:s0\0"u8;
+        fixed (
+            byte* path = Encoding.UTF8.GetBytes($"{root}/.\0"),
+                name = "security.selinux\0"u8,
+                value = label
+        )
+            _ = LibC.lsetxattr(path, name, value, (nuint)label.Length, 0); // A host with another policy refuses it.
     }
 
     private static void Write(string root, string path, string text)

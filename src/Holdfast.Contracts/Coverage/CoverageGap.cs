@@ -2,7 +2,7 @@ namespace Holdfast.Contracts.Coverage;
 
 /// <param name="Kind">
 /// no-restore-point, rpo-missed, volume-missing, no-off-node-copy, check-failed, verification-failed, suspect-change,
-/// point-missing or log-gap.
+/// data-dropped, point-missing or log-gap.
 /// </param>
 /// <param name="Command">The shell command that closes it.</param>
 /// <param name="Accepted">Null while the gap is open.</param>
@@ -26,6 +26,7 @@ public sealed record CoverageGap(
     public const string CheckFailed = "check-failed";
     public const string VerificationFailed = "verification-failed";
     public const string SuspectChange = "suspect-change";
+    public const string DataDropped = "data-dropped";
     public const string PointMissing = "point-missing";
     public const string LogGap = "log-gap";
 

@@ -45,6 +45,9 @@ public sealed record RestorePoint(string Id, DateTimeOffset Time, string Host)
     /// <summary>Gets the <see cref="Suspicion.Since"/> of the latest change that had been accepted.</summary>
     public DateTimeOffset? AcceptedChange { get; init; }
 
+    /// <summary>Gets the dropouts that nobody had accepted; null if its maker does not record them.</summary>
+    public IReadOnlyList<Dropout>? Dropouts { get; init; }
+
     public bool IsSound => !LacksData && !IsDamaged;
 
     /// <summary>Gets whether it is a base backup by a job of a release that did not record owners.</summary>

@@ -71,6 +71,16 @@ public static class KeepPlanner
         )
             KeepOne(point => point.AcceptedChange == accepted, "records an accepted change");
 
+        if (points.Find(point => point.Dropouts is not null) is { Dropouts: [_, ..] dropouts } record)
+        {
+            KeepOne(point => point.Id == record.Id, "records data that dropped out");
+            foreach (var since in dropouts.Select(dropout => dropout.Since).Distinct())
+            {
+                KeepNewest(point => point.Time <= since);
+                KeepNewest(point => point.Time <= since && !point.IsDamaged);
+            }
+        }
+
         // Also per source: with one file that is never readable, or one source that is gone, no point is complete.
         foreach (var source in points.SelectMany(point => point.MissedSources).Distinct())
         {
@@ -99,6 +109,12 @@ public static class KeepPlanner
 
         List<int> Where(Predicate<RestorePoint> isGood) =>
             [.. Enumerable.Range(0, points.Count).Where(number => isGood(points[number]))];
+
+        void KeepNewest(Predicate<RestorePoint> hasData)
+        {
+            if (Where(hasData) is [var newest, ..] && reasons[newest].Count == 0)
+                reasons[newest].Add("last snapshot with data that dropped out");
+        }
 
         // A later point has no mark if it was adopted or made by restic, and may be encrypted all the same.
         void KeepBefore(Suspicion change)

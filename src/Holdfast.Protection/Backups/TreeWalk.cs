@@ -1,4 +1,5 @@
 using Holdfast.Linux.Native;
+using Holdfast.Protection.Coverage;
 using Holdfast.Protection.Databases;
 using Holdfast.Protection.Databases.Files;
 using Holdfast.Protection.Databases.Files.Sqlite;
@@ -92,7 +93,7 @@ internal sealed class TreeWalk(BackupRun run, FileQueue jobs)
                 var recorded = AbsoluteOf(source.Path);
                 if (IsInTaggedDirectory(AbsoluteOf(source.ReadFrom)))
                 {
-                    run.Coverage.Dropped(directory, name);
+                    run.Coverage.Dropped(directory, name, SkipRule.Marker);
                     await run.CompleteAsync(directory, slot, null, cancellationToken);
                     continue;
                 }
@@ -140,8 +141,9 @@ internal sealed class TreeWalk(BackupRun run, FileQueue jobs)
                 var stat = !isHandedOver && directory.Redis?.Find(name) is { } part
                     ? FileStat.Of(part)
                     : seen?.Stat ?? FileStat.Of(path);
-                if (_filter.IsTooLarge(stat)) run.Coverage.Dropped(directory, name);
-                else if (_filter.LeavesOut(stat, device, parentIsOnSource)) run.Coverage.Excluded(directory, name);
+                if (_filter.IsTooLarge(stat)) run.Coverage.Dropped(directory, name, SkipRule.Size);
+                else if (_filter.LeavesOut(stat, device, parentIsOnSource))
+                    run.Coverage.Dropped(directory, name, SkipRule.FileSystem, isWholeDirectory: !parentIsOnSource);
                 else
                 {
                     if (stat.Type == NodeType.Directory)
@@ -217,7 +219,7 @@ internal sealed class TreeWalk(BackupRun run, FileQueue jobs)
         var tags = TagsOf(path);
         if (tags.Count > 0)
         {
-            run.Coverage.Dropped(parent, name);
+            run.Coverage.Dropped(parent, name, SkipRule.Marker);
         }
         else if (run.Databases is { } databases && DatabaseGuard.KindOf(recorded, path.Text, names) is { } kind)
         {

@@ -15,6 +15,8 @@ public static class UnchangedSnapshot
         && !parent.Facts.IsIncomplete
         && !snapshot.Facts.IsIncomplete
         && parent.Facts.AcceptedChange == snapshot.Facts.AcceptedChange
+        && parent.Facts.Dropouts.SequenceEqual(snapshot.Facts.Dropouts)
+        && parent.Facts.Mounts.SequenceEqual(snapshot.Facts.Mounts)
         && (parent.IsHeld() || !snapshot.IsHeld())
         && !SkippedBy(snapshot).Except(SkippedBy(parent)).Any();
 

@@ -19,6 +19,8 @@ internal sealed class CoverageRecorder(SourceFilter filter)
 
     public SourceFilter Filter => filter;
 
+    public bool StaysOnOneFileSystem { get; set; }
+
     /// <summary>Gets one tally for each source.</summary>
     public List<SourceTally> Sources { get; } = [];
 
@@ -79,17 +81,13 @@ internal sealed class CoverageRecorder(SourceFilter filter)
     }
 
     /// <summary>Notes an entry excluded for its size, its file system or a marker file, which can all change.</summary>
-    public void Excluded(OpenDirectory directory, string name)
+    /// <param name="isWholeDirectory">Whether the rule skips every other entry of the directory too.</param>
+    public void Dropped(OpenDirectory directory, string name, SkipRule rule, bool isWholeDirectory = false)
     {
+        var path = SnapshotPaths.Join(directory.Path, name);
         Matched(directory, name);
-        _skipped.Add(SnapshotPaths.Join(directory.Path, name));
-    }
-
-    /// <summary>Notes an entry excluded for its size or a marker file, which the backup also reports.</summary>
-    public void Dropped(OpenDirectory directory, string name)
-    {
-        Excluded(directory, name);
-        DroppedPaths.Add(SnapshotPaths.Join(directory.Path, name));
+        _skipped.Add(path);
+        DroppedPaths.Add(isWholeDirectory ? directory.Path : path, rule);
     }
 
     /// <summary>Notes an entry that could not be read or that vanished.</summary>
@@ -119,6 +117,7 @@ internal sealed class CoverageRecorder(SourceFilter filter)
             ExcludesIgnoringCase = [.. filter.ExcludesIgnoringCase.Texts],
             Markers = [.. filter.IfPresent.Select(tag => $"{tag.FileName}:{tag.Header}")],
             LargerThan = filter.LargerThan,
+            OneFileSystem = StaysOnOneFileSystem,
         };
 
     // Maps each source to its path in the snapshot. A source that contains another is found through its entries.

@@ -1,37 +1,40 @@
+using System.Collections.Concurrent;
+using Holdfast.Protection.Patterns;
 using Holdfast.Protection.Reporting;
 
 namespace Holdfast.Protection.Coverage;
 
-/// <summary>
-/// The paths that a backup excluded for their size or a marker file. Unlike a pattern, these rules can begin to apply
-/// without a change of the settings. Thread-safe.
-/// </summary>
+/// <summary>Unlike a pattern, these rules can begin to apply without a change of the settings.</summary>
+internal enum SkipRule
+{
+    Size,
+    Marker,
+    FileSystem,
+}
+
+/// <summary>The paths in a snapshot that a <see cref="SkipRule"/> excluded. Thread-safe.</summary>
 public sealed class DroppedPaths
 {
     private const int MaxNames = 20;
 
-    private readonly Lock _lock = new();
-    private readonly SortedSet<string> _first = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, SkipRule> _paths = new(StringComparer.Ordinal);
 
-    public long Count { get; private set; }
+    /// <summary>Gets how many were excluded for their size or a marker file.</summary>
+    public long Count => Reported.Count();
+
+    private IEnumerable<string> Reported =>
+        _paths.Where(one => one.Value != SkipRule.FileSystem).Select(one => one.Key);
 
     /// <summary>Returns a line that names the first paths, for at least one.</summary>
     public string Describe()
     {
-        lock (_lock)
-        {
-            var more = Count > _first.Count ? $" and {Count - _first.Count} more" : "";
-            return NameText.ForPeople($"Excluded by size or a marker file: {string.Join(", ", _first)}{more}");
-        }
+        var first = string.Join(", ", Reported.Order(StringComparer.Ordinal).Take(MaxNames));
+        var more = Count > MaxNames ? $" and {Count - MaxNames} more" : "";
+        return NameText.ForPeople($"Excluded by size or a marker file: {first}{more}");
     }
 
-    internal void Add(string path)
-    {
-        lock (_lock)
-        {
-            Count++;
-            if (_first.Add(path) && _first.Count > MaxNames)
-                _first.Remove(_first.Max!);
-        }
-    }
+    internal void Add(string location, SkipRule rule) => _paths.TryAdd(location, rule);
+
+    internal IEnumerable<(string Location, SkipRule Rule)> Below(string source) =>
+        _paths.Where(one => PathParts.IsIn(one.Key, source)).Select(one => (one.Key, one.Value));
 }

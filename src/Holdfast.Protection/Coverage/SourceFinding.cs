@@ -12,6 +12,12 @@ public sealed record SourceFinding(string Path, string Reason, bool IsMissed)
     /// <summary>A source that does not exist.</summary>
     public static SourceFinding Missing(string path) => new(path, "is missing or inaccessible", IsMissed: true);
 
+    public static SourceFinding Unmounted(Model.Points.Dropout mount) =>
+        new(mount.Path, mount.Reason, IsMissed: true)
+        {
+            Advice = "Mount it. If it is gone on purpose, exclude the path or remove the mount point",
+        };
+
     /// <inheritdoc/>
     public override string ToString() => $"{Path} {Reason}";
 }

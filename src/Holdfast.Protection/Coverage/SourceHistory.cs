@@ -13,16 +13,20 @@ internal sealed class SourceHistory(IBlobSource vault, IEnumerable<Snapshot> sna
 {
     private Dictionary<string, SourceRoots>? _baselines;
 
-    public async Task<ContentLevel> LevelOfAsync(string source, CancellationToken cancellationToken)
-    {
-        source = ByteText.ToRecorded(source);
-        if (!(_baselines ??= FindBaselines()).TryGetValue(source, out var baseline))
-            return ContentLevel.None;
+    public Snapshot? BaselineOf(string source) => Find(source)?.Snapshot;
 
+    public Task<ContentLevel> LevelOfAsync(string source, CancellationToken token) =>
+        LevelAtAsync(source, ByteText.ToRecorded(source), token);
+
+    /// <param name="path">The source or a path below it, as recorded.</param>
+    public async Task<ContentLevel> LevelAtAsync(string source, string path, CancellationToken cancellationToken)
+    {
+        if (Find(source) is not { } baseline)
+            return ContentLevel.None;
         try
         {
             return
-                await baseline.LocateAsync(source, cancellationToken) is { } location
+                await baseline.LocateAsync(path, cancellationToken) is { } location
                 && await baseline.FindAsync(location, cancellationToken) is { } node
                 ? await LevelOfAsync(node, cancellationToken)
                 : ContentLevel.None;
@@ -50,6 +54,9 @@ internal sealed class SourceHistory(IBlobSource vault, IEnumerable<Snapshot> sna
 
         return level;
     }
+
+    private SourceRoots? Find(string source) =>
+        (_baselines ??= FindBaselines()).GetValueOrDefault(ByteText.ToRecorded(source));
 
     private Dictionary<string, SourceRoots> FindBaselines()
     {

@@ -10,6 +10,8 @@ internal sealed class SourceRoots(IBlobSource vault, Snapshot snapshot)
 {
     private readonly Dictionary<BlobId, Tree> _trees = [];
 
+    public Snapshot Snapshot => snapshot;
+
     /// <summary>Returns where a source is stored, or null. Without a record, the longest matching suffix counts.</summary>
     public async Task<string?> LocateAsync(string source, CancellationToken cancellationToken)
     {

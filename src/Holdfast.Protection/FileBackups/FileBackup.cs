@@ -3,6 +3,7 @@ using Holdfast.Protection.Coverage;
 using Holdfast.Protection.Patterns;
 using Holdfast.Protection.Scanning;
 using Holdfast.Protection.Volumes;
+using Holdfast.Protection.VolumeSnapshots;
 using Holdfast.Vault.Blobs;
 using Holdfast.Vault.Chunking;
 using Holdfast.Vault.Keeping;
@@ -52,6 +53,34 @@ public sealed class FileBackup(VaultRepository vault, TimeProvider time)
         CancellationToken token
     )
     {
+        try
+        {
+            return await SaveOnceAsync(request, held, snapshots, token);
+        }
+        catch (HoldfastException full)
+            when (full.Code == ThinPool.FullCode
+                && (request.Machine?.Source ?? request.VolumeSnapshots?.Source) == TreeSource.Auto
+            )
+        {
+            request.VolumeSnapshots?.Log($"reading live files: {full.Message}");
+            await vault.FlushAsync(token);
+            var live = request with
+            {
+                Machine = request.Machine is { } machine ? machine with { Source = TreeSource.Live } : null,
+                VolumeSnapshots = request.VolumeSnapshots is { } own ? own with { Source = TreeSource.Live } : null,
+                Trees = request.Trees with { Scan = null },
+            };
+            return await SaveOnceAsync(live, held, snapshots, token);
+        }
+    }
+
+    private async Task<FileBackupOutcome> SaveOnceAsync(
+        FileBackupRequest request,
+        VaultLock held,
+        IReadOnlyList<Snapshot> snapshots,
+        CancellationToken token
+    )
+    {
         var cache = FindIndexCacheToExclude(request);
         if (cache is not null)
         {
@@ -70,8 +99,25 @@ public sealed class FileBackup(VaultRepository vault, TimeProvider time)
         // A disk that moves to another node must not wait for the readers.
         await using var drop = token.Register(() => _ = sources.Trees?.DropAsync());
         var parents = ParentSnapshots.Choose(request, sources.Paths, snapshots, started);
-        var result = await WalkAsync(request, sources, parents, readSince, token);
+        var audit = request is { Stream: null, Facts.IsSafetyCopy: false }
+            ? new DropoutAudit(vault, request, parents.Earlier)
+            : null;
+        var result = await ThinPool.WhileRoomAsync(
+            sources.Trees?.ThinPools ?? [],
+            going => WalkAsync(request, sources, parents, readSince, going),
+            time,
+            token
+        );
         var findings = await AuditAsync(request, sources, parents, result, token);
+        if (audit is not null && result.Coverage is { } coverage)
+        {
+            var missed = findings.Where(finding => finding.IsMissed).Select(finding => finding.Path).ToList();
+            var (mounts, dropouts) = await audit.RunAsync(coverage, missed, token);
+            request = request with { Facts = request.Facts with { Mounts = mounts, Dropouts = dropouts } };
+            findings.AddRange(dropouts.Where(dropout => dropout.IsMount).Select(SourceFinding.Unmounted));
+            coverage.StaysOnOneFileSystem = audit.StaysOnOneFileSystem;
+        }
+
         var snapshot = NewSnapshot.Of(request.Time ?? started, result.Tree, parents.Latest) with
         {
             Paths = sources.Paths,

@@ -49,6 +49,9 @@ public sealed record FileBackupRequest
     /// <summary>Gets whether the user accepts every change up to this backup.</summary>
     public bool AcceptsChange { get; init; }
 
+    /// <summary>Gets the mount points of the cluster's own disks, which come and go with their roles.</summary>
+    public IReadOnlyCollection<string> OwnMountPoints { get; init; } = [];
+
     public bool DryRun { get; init; }
 
     /// <summary>Gets a stream to save as the file <see cref="StreamName"/>, instead of the sources.</summary>

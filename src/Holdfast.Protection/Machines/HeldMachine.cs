@@ -153,7 +153,7 @@ public sealed class HeldMachine : IAsyncDisposable
         string[] configured = [.. fstab.Select(path => BytePaths.Resolve(path) ?? path)];
         return from volume in AbsentVolume.Find(Description, configured, earlier)
             where !filter.LeavesOut(volume.MountPoint)
-            select volume.ToFinding(!allowEmpty && IsEmptyDirectory(volume.MountPoint));
+            select volume.ToFinding(!allowEmpty && DirectoryListing.IsEmpty(volume.MountPoint));
     }
 
     /// <summary>Whether a finding is about a volume that is empty only because the recovery key protects its files.</summary>
@@ -174,18 +174,6 @@ public sealed class HeldMachine : IAsyncDisposable
         // Nothing writes to the description, so it must not make the snapshot live.
         var instant = volumes.LastOrDefault()?.Instant;
         return [new(MachineSnapshot.MetadataDirectory) { ReadFrom = Metadata, Instant = instant }, .. volumes];
-    }
-
-    private static bool IsEmptyDirectory(string path)
-    {
-        try
-        {
-            return Directory.Exists(path) && !Directory.EnumerateFileSystemEntries(path).Any();
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            return true; // An automount whose device is gone cannot be listed.
-        }
     }
 
     private static void RequireMetadata(SourceFilter filter)

@@ -18,8 +18,9 @@ public static class PatternFile
         string? Variable(string name)
         {
             var value = Environment.GetEnvironmentVariable(name);
-            if (value is null) warn($"{path}: ${name} is not set and expands to nothing. Write $$ for a dollar sign.");
-            return value;
+            if (!string.IsNullOrEmpty(value)) return value;
+            warn($"{path}: ${name} is not set or empty, so it stays as written. Write $$ for a dollar sign.");
+            return null;
         }
 
         string[] Readings(string pattern)
@@ -52,7 +53,7 @@ public static class PatternFile
             }
             else if (rest[0] == '{' && rest.IndexOf('}') is > 0 and var end)
             {
-                expanded.Append(environment(rest[1..end].ToString()));
+                expanded.Append(environment(rest[1..end].ToString()) ?? text.Substring(at, end + 2));
                 at += end + 1;
             }
             else
@@ -60,7 +61,7 @@ public static class PatternFile
                 var length = 0;
                 while (length < rest.Length && (char.IsAsciiLetterOrDigit(rest[length]) || rest[length] == '_')) length++;
                 if (length == 0) expanded.Append('$');
-                else expanded.Append(environment(rest[..length].ToString()));
+                else expanded.Append(environment(rest[..length].ToString()) ?? text.Substring(at, length + 1));
                 at += length;
             }
         }

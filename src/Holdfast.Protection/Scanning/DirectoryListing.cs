@@ -49,4 +49,17 @@ internal static unsafe class DirectoryListing
         names.Sort(ByteText.Compare);
         return names;
     }
+
+    /// <summary>False also for what cannot be listed.</summary>
+    public static bool IsEmpty(string path)
+    {
+        try
+        {
+            return Read(LinuxPath.Of(path)).Count == 0;
+        }
+        catch (LinuxError)
+        {
+            return false;
+        }
+    }
 }

@@ -16,7 +16,7 @@ internal sealed class NodeReader(TimeZoneInfo zone, bool withAccessTime)
     /// <summary>A node without content or subtree.</summary>
     /// <exception cref="LinuxError">The link or the attributes cannot be read.</exception>
     public Node Read(LinuxPath path, string name, in FileStat stat) => Make(name, stat,
-        stat.Type == NodeType.SymbolicLink ? [] : ExtendedAttributes.Of(path),
+        ExtendedAttributes.Of(path),
         stat.Type == NodeType.SymbolicLink ? SymbolicLink.Read(path) : "", null, stat.Size);
 
     /// <summary>A file whose content is known.</summary>

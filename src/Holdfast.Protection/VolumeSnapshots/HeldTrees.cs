@@ -35,6 +35,9 @@ public sealed class HeldTrees : IAsyncDisposable
     /// <summary>Gets why the sources do not show one instant, without a full stop; null if they do.</summary>
     public string? WhyLive { get; private set; }
 
+    internal IReadOnlyCollection<ThinPool> ThinPools =>
+        [.. _snapshots.Select(snapshot => snapshot.Pool).OfType<ThinPool>().DistinctBy(pool => pool.Name)];
+
     /// <summary>Gets whether only the freeze failed, so that another attempt may get one instant.</summary>
     public bool FreezeFailed { get; private set; }
 
@@ -220,7 +223,8 @@ public sealed class HeldTrees : IAsyncDisposable
 
     private static bool IsOfFreeze(HoldfastException error) => error.Code == "freeze.failed";
 
-    private static bool IsOfTool(HoldfastException error) => error.Code.StartsWith("tool.", StringComparison.Ordinal);
+    private static bool IsOfTool(HoldfastException error) =>
+        error.Code.StartsWith("tool.", StringComparison.Ordinal) || error.Code == ThinPool.FullCode;
 
     /// <summary>Why a snapshot would lack a part of a tree; null when it would not. What is another volume is an empty folder in it.</summary>
     private static async Task<string?> WhyNotAsync(string path, IReadOnlyCollection<string> leftOut, CancellationToken cancellationToken)

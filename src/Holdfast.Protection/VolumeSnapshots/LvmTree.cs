@@ -75,7 +75,10 @@ internal sealed record LvmTree(string Device, string FileSystem, string Within)
                 Timeout.InfiniteTimeSpan,
                 () => ReleaseAsync(mount, device, time),
                 time
-            );
+            )
+            {
+                Pool = device.Pool,
+            };
         }
         catch (Win32Exception refused)
         {

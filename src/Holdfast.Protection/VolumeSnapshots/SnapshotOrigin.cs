@@ -27,7 +27,7 @@ internal sealed class SnapshotOrigin(string path, LvmTree? logical, SnapshotName
         }
 
         await LvmSnapshots.ReapAsync(name.Job, name.Run, cancellationToken);
-        _volume = await LvmSnapshots.FindAsync(logical.Device, cancellationToken);
+        _volume = await LvmSnapshots.FindWithRoomAsync(logical.Device, cancellationToken);
     }
 
     /// <exception cref="HoldfastException"><c>tool.missing</c> or <c>tool.failed</c>.</exception>

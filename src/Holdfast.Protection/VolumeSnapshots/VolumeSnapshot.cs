@@ -30,6 +30,9 @@ public sealed class VolumeSnapshot : IAsyncDisposable
     /// <summary>Gets where it is read.</summary>
     public string Path { get; }
 
+    /// <summary>Gets the thin pool in which it takes space, if any.</summary>
+    internal ThinPool? Pool { get; init; }
+
     /// <summary>Gets what fires when the state is given up before its reader is done: what was read is then worth nothing.</summary>
     public CancellationToken Lost { get; }
 

@@ -34,7 +34,7 @@ internal static class DeviceMounts
     /// <summary>Whether a path is in a folder, and not that itself.</summary>
     public static bool IsBelow(string path, string folder) => path != folder && PathParts.IsIn(path, folder);
 
-    private static string NumbersOf(string device)
+    public static string NumbersOf(string device)
     {
         var stat = VolumeCalls.Stat(device);
         return string.Create(CultureInfo.InvariantCulture, $"{stat.DeviceNumberMajor}:{stat.DeviceNumberMinor}");

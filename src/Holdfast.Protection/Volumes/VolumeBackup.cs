@@ -42,7 +42,12 @@ public sealed class VolumeBackup(IBlobSource source, IBlobSink sink, TimeProvide
         var identity = VolumeSource.IdentityOf(path, time.GetUtcNow());
         if (!options.Audit && identity is not null && identity == parent?.Info.Identity && options.Disk == parent.Info.Disk)
         {
-            return new() { Tree = parent.Tree, Info = parent.Info, HeldBy = SnapshotKind.None, MapReason = "the file is unchanged" };
+            var problem = parent.Info.State is null ? new ImageWriters(path).FindProblem() : null;
+            return new()
+            {
+                Tree = parent.Tree, Info = parent.Info, HeldBy = SnapshotKind.None, MapReason = "the file is unchanged",
+                Problem = problem is null ? null : $"'{path}' {problem}",
+            };
         }
 
         var before = parent?.Info.State;
@@ -76,7 +81,9 @@ public sealed class VolumeBackup(IBlobSource source, IBlobSink sink, TimeProvide
             identity = VolumeSource.IdentityOf(path, time.GetUtcNow()) ?? throw GuestWrites(path);
         }
 
+        var writers = new ImageWriters(path);
         var result = await RunAsync(path, null, SnapshotKind.None, parent, new(null, "the file system does not support reflinks"), null, identity, options, cancellationToken);
+        if (writers.FindProblem() is { } problem) result = result with { Problem = $"'{path}' {problem}" };
         if (identity is not null && identity == VolumeSource.IdentityOf(path, time.GetUtcNow())) return result;
         return hasGuest || QemuImageLock.IsHeld(path) ? throw GuestWrites(path) : result with { Consistency = SnapshotConsistency.Live };
     }
@@ -118,7 +125,11 @@ public sealed class VolumeBackup(IBlobSource source, IBlobSink sink, TimeProvide
         {
             await LvmSnapshots.ReapAsync(options.Job, options.Run, cancellationToken);
             await using var snapshot = await LvmSnapshots.TakeAsync(device, new(options.Job, options.Run, Path.GetFileName(device)), Timeout.InfiniteTimeSpan, time, cancellationToken);
-            return await RunAsync(snapshot.Path, snapshot.Path, SnapshotKind.Lvm, parent, noMap, null, null, options, cancellationToken);
+            return await ThinPool.WhileRoomAsync(
+                snapshot.Pool is { } pool ? [pool] : [],
+                stop => RunAsync(
+                    snapshot.Path, snapshot.Path, SnapshotKind.Lvm, parent, noMap, null, null, options, stop),
+                time, cancellationToken);
         }
 
         if (mount is null) throw new HoldfastException(ErrorKind.Conflict, "volume.in-use", $"'{device}' is in use: a partition is mounted, or it belongs to another device. Its image would be inconsistent.", "Back up its partitions, logical volumes or files instead.");
@@ -143,7 +154,9 @@ public sealed class VolumeBackup(IBlobSource source, IBlobSink sink, TimeProvide
     private async Task<VolumeBackupResult> BackUpUnusedDeviceAsync(string device, StoredImage? parent, ChangeMap map, VolumeBackupOptions options, CancellationToken cancellationToken)
     {
         if (QemuImageLock.IsHeld(device)) throw GuestWrites(device); // qemu does not claim a device as a mount does.
+        var writers = new ImageWriters(device);
         var result = await RunAsync(device, device, SnapshotKind.None, parent, map, null, null, options, cancellationToken);
+        if (writers.FindProblem() is { } problem) result = result with { Problem = $"'{device}' {problem}" };
         if (QemuImageLock.IsHeld(device)) throw GuestWrites(device);
         using var now = VolumeSource.Open(device);
         return DeviceMounts.WritableMountOf(device) is not null || SettledState.MayBeMounted(now) ? result with { Consistency = SnapshotConsistency.Live } : result;

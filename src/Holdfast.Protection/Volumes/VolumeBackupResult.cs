@@ -28,6 +28,9 @@ public sealed record VolumeBackupResult
     /// <summary>Gets whether the image is of one instant. It is, unless nothing held a source that may have been written.</summary>
     public SnapshotConsistency Consistency { get; init; } = SnapshotConsistency.Crash;
 
+    /// <summary>Gets why the image cannot be relied on, as a clause that begins with a path; null if it can.</summary>
+    public string? Problem { get; init; }
+
     /// <summary>Gets why the map of changed blocks was not used; null when it was.</summary>
     public string? MapReason { get; init; }
 
@@ -47,6 +50,16 @@ public sealed record VolumeBackupResult
     public long AddedBytes => (Image?.AddedBytes ?? 0) + BackingFiles.Sum(file => file.Result.AddedBytes);
 
     internal string? SupersededState { get; init; }
+
+    /// <summary>Returns the error with which the backup ends after it has saved an incomplete snapshot.</summary>
+    public HoldfastException? FindError() =>
+        Problem is null
+            ? null
+            : new(
+                ErrorKind.Conflict,
+                "backup.incomplete",
+                $"{Problem}, so the snapshot is incomplete.",
+                "Stop what writes to the image, or put it on LVM, btrfs or XFS. Finish an instant restore first.");
 
     /// <summary>Gives up what only the parent needed. After the snapshot is recorded, and not before: until then the next backup continues the parent.</summary>
     public void Commit()

@@ -23,7 +23,8 @@ public sealed class VolumeSnapshotBackup(VaultRepository vault, TimeProvider tim
     /// <exception cref="HoldfastException"><c>volume.*</c>, <c>image.*</c>, <c>freeze.*</c>, <c>lock.*</c>, <c>snapshot.*</c>, <c>hook.failed</c>, or what the vault says.</exception>
     public Task<(Snapshot Snapshot, VolumeBackupResult Result)> RunAsync(VolumeSnapshotRequest request, CancellationToken cancellationToken) =>
         request.Hooks.RunLockedAsync(
-            vault, (held, going) => RunLockedAsync(request, held, going), static _ => true, time, cancellationToken);
+            vault, (held, going) => RunLockedAsync(request, held, going), static done => done.Result.Problem is null,
+            time, cancellationToken);
 
     private async Task<(Snapshot Snapshot, VolumeBackupResult Result)> RunLockedAsync(VolumeSnapshotRequest request, VaultLock held, CancellationToken cancellationToken)
     {
@@ -51,6 +52,7 @@ public sealed class VolumeSnapshotBackup(VaultRepository vault, TimeProvider tim
             FreezeNotes = request.FreezeNotes,
             Image = new() { Progress = request.Progress, OnCheckpoint = request.OnCheckpoint },
         };
+        var restore = await ImageRestores.FindAsync(path, cancellationToken);
         List<(string Path, VolumeBackupResult Result)> files = [];
         foreach (var (file, disk) in chain)
         {
@@ -62,7 +64,10 @@ public sealed class VolumeSnapshotBackup(VaultRepository vault, TimeProvider tim
         }
 
         var result = files.Any(file => file.Result.Consistency == SnapshotConsistency.Live) ? files[0].Result with { Consistency = SnapshotConsistency.Live } : files[0].Result;
-        result = result with { BackingFiles = files[1..] };
+        var problem = restore is null
+            ? files.Select(file => file.Result.Problem).FirstOrDefault(one => one is not null)
+            : $"'{path}' holds the unfinished instant restore {restore}";
+        result = result with { BackingFiles = files[1..], Problem = problem };
 
         var root = await ImagePlace.SaveAsync(vault, [.. files.Select(file => (file.Path, file.Result.Tree))], cancellationToken);
         var snapshot = NewSnapshot.Of(request.Time ?? begun, root, parent) with
@@ -75,6 +80,8 @@ public sealed class VolumeSnapshotBackup(VaultRepository vault, TimeProvider tim
             {
                 Type = image is null || result is { Image: not null, MapReason: not null } ? SnapshotType.Full : SnapshotType.Incremental,
                 Consistency = result.Consistency,
+                IsIncomplete = problem is not null,
+                MissedSources = problem is null ? [] : [path],
                 DeltaBytes = result.NewBytes,
                 UsedBytes = result.UsedBytes ?? parent?.Facts.UsedBytes,
                 Node = HostName.Current,
@@ -135,7 +142,7 @@ public sealed class VolumeSnapshotBackup(VaultRepository vault, TimeProvider tim
 
     private static void Warn(VolumeSnapshotRequest request, string path, VolumeBackupResult result)
     {
-        if (result.Consistency == SnapshotConsistency.Live)
+        if (result is { Consistency: SnapshotConsistency.Live, Problem: null })
         {
             request.OnWarning?.Invoke(Native.VolumeCalls.Stat(path).IsBlockDevice
                 ? $"'{path}' was read live: its file system is mounted, here or on another host, or was not unmounted cleanly. If it was written to meanwhile, the image is inconsistent."

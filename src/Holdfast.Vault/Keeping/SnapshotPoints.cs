@@ -23,6 +23,7 @@ public static class SnapshotPoints
             IsDamaged = snapshot.IsDamaged,
             Suspicion = snapshot.Facts.Suspicion,
             AcceptedChange = snapshot.Facts.AcceptedChange,
+            Dropouts = snapshot.Facts.Coverage is null ? null : snapshot.Facts.Dropouts,
         };
 
     /// <summary>Returns the file systems of a role's disks, or that of a device in an image.</summary>

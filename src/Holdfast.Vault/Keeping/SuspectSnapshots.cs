@@ -26,18 +26,32 @@ public static class SuspectSnapshots
     /// Returns the snapshot that records an acceptance: the newest of the history again, so that it is the latest and
     /// nothing has to be deleted.
     /// </summary>
-    /// <param name="id">The start of the ID of any snapshot of the history.</param>
+    /// <param name="id">The start of the ID of a snapshot of the history; for one dropout, of its last one.</param>
     /// <exception cref="HoldfastException"><c>snapshot.not-found</c>, <c>snapshot.not-suspect</c>.</exception>
     public static Snapshot Accept(string id, IReadOnlyList<Snapshot> all)
     {
-        var history = HistoryOf(SnapshotChoice.Parse(id).Find(all, SnapshotFilter.All), all);
-        if (history is not [.., var newest] || StateOf(history).Open is not { } suspicion)
+        var named = SnapshotChoice.Parse(id).Find(all, SnapshotFilter.All);
+        var history = HistoryOf(named, all);
+        var record = history.FindLast(one => one.Facts.Coverage is not null);
+        var (suspicion, dropouts) = (StateOf(history).Open, record?.Facts.Dropouts ?? []);
+
+        // One acceptance is for one change, so that accepting a dropout cannot release a suspect one.
+        var own = dropouts.Where(dropout => dropout.Since == named.Time).ToList();
+        var accepted = own.Count > 0 || suspicion is not null ? own : dropouts;
+        if (history is not [.., var newest] || (suspicion is null && accepted.Count == 0))
             throw new HoldfastException(
                 ErrorKind.Conflict,
                 "snapshot.not-suspect",
-                $"The history of snapshot {id} has no suspect change to accept.",
+                $"The history of snapshot {id} has no suspect change and no dropped data to accept.",
                 "'holdfast snapshots' marks the suspect snapshots."
             );
+        if (accepted.Count > 0)
+            return Repeat(record!, record!.Facts with { Dropouts = [.. dropouts.Except(accepted)] });
+        return Repeat(newest, newest.Facts with { Suspicion = null, AcceptedChange = suspicion!.Since });
+    }
+
+    private static Snapshot Repeat(Snapshot newest, SnapshotFacts facts)
+    {
         return newest with
         {
             Id = "",
@@ -46,7 +60,7 @@ public static class SuspectSnapshots
             Original = null,
             Summary = null,
             Tags = [.. newest.Tags.Where(tag => tag != ReservedTags.Hold)],
-            Facts = newest.Facts with { Suspicion = null, AcceptedChange = suspicion.Since, DeltaBytes = 0 },
+            Facts = facts with { DeltaBytes = 0 },
         };
     }
 

@@ -33,12 +33,15 @@ public sealed class SnapshotCoverage
     /// <summary>Gets the size in bytes above which files were excluded.</summary>
     public long? LargerThan { get; init; }
 
+    /// <summary>Gets whether other file systems below the sources were skipped.</summary>
+    public bool OneFileSystem { get; init; }
+
     /// <summary>Returns the coverage of a snapshot, or null if none is recorded for its current tree.</summary>
     public static SnapshotCoverage? Of(Snapshot snapshot) =>
         snapshot.Facts.Coverage is { } coverage && coverage.Tree == snapshot.Tree.ToShortString() ? coverage : null;
 
     internal static bool HasKey(string key) =>
-        key is "coverage" or "root" or "skipped" or "exclude" or "iexclude" or "marker" or "larger-than";
+        key is "coverage" or "root" or "skipped" or "exclude" or "iexclude" or "marker" or "larger-than" or "one-fs";
 
     internal static SnapshotCoverage? Parse(Dictionary<string, List<string>> facts)
     {
@@ -53,6 +56,7 @@ public sealed class SnapshotCoverage
             Excludes = Values("exclude"),
             ExcludesIgnoringCase = Values("iexclude"),
             Markers = Values("marker"),
+            OneFileSystem = Values("one-fs") is ["yes"],
             LargerThan =
                 Values("larger-than") is [var text] && long.TryParse(text, CultureInfo.InvariantCulture, out var size)
                     ? size
@@ -75,6 +79,8 @@ public sealed class SnapshotCoverage
             yield return fact("iexclude", pattern);
         foreach (var marker in Markers)
             yield return fact("marker", marker);
+        if (OneFileSystem)
+            yield return fact("one-fs", "yes");
         if (LargerThan is { } size)
             yield return fact("larger-than", size.ToString(CultureInfo.InvariantCulture));
     }

@@ -89,6 +89,12 @@ public sealed record SnapshotFacts
     /// <summary>Gets the sources whose data the backup missed altogether. Such a snapshot is also incomplete.</summary>
     public IReadOnlyList<string> MissedSources { get; init; } = [];
 
+    /// <summary>Gets the mount points of the disks and network shares below its sources.</summary>
+    public IReadOnlyList<string> Mounts { get; init; } = [];
+
+    /// <summary>Gets the data that has dropped out of its history, until someone accepts that.</summary>
+    public IReadOnlyList<Dropout> Dropouts { get; init; } = [];
+
     /// <summary>Gets the first few files that kept changing while they were read, as printable paths.</summary>
     public IReadOnlyList<string> ChangedFiles { get; init; } = [];
 
@@ -150,6 +156,8 @@ public sealed record SnapshotFacts
         DateTimeOffset? window = null, accepted = null;
         Suspicion? suspicion = null;
         List<string> former = [];
+        List<string> mounts = [];
+        List<Dropout> dropouts = [];
         List<Fork> forks = [];
         List<RecordedAccount> accounts = [];
         List<RecordedDisk> disks = [];
@@ -196,6 +204,11 @@ public sealed record SnapshotFacts
                 case "disk" when RecordedDisk.Parse(value) is { } disk: disks.Add(disk); break;
                 case "shared-volume" when value.Length > 0: shared.Add(value); break;
                 case "missed" when value.Length > 0: missed.Add(value); break;
+                case "mount" when value.Length > 0: mounts.Add(value); break;
+                case "dropped" when value.Split(' ', 4) is [var cause, var text, var lastId, var path]
+                    && TryTime(text, out var since):
+                    dropouts.Add(new(path, cause == "mount", since, lastId));
+                    break;
                 case "changed" when value.Length > 0: changed.Add(value); break;
                 case "machine" when value == "yes": machine = true; break;
                 case "live" when value.Length > 0: live.Add(value); break;
@@ -217,6 +230,7 @@ public sealed record SnapshotFacts
             FileSystems = fileSystems, ChangedFiles = changed, Disks = disks,
             Owner = owner, FormerHistories = former, Source = source, LogWindowStart = window,
             Suspicion = suspicion, AcceptedChange = accepted, Forks = forks, AclAccounts = accounts,
+            Mounts = mounts, Dropouts = dropouts,
         };
     }
 
@@ -247,6 +261,9 @@ public sealed record SnapshotFacts
         if (Rest != SnapshotRest.Unknown) yield return Fact("rest", Rest switch { SnapshotRest.None => "none", SnapshotRest.Shared => "shared", _ => "node" });
         foreach (var volume in SharedVolumes) yield return Fact("shared-volume", volume);
         foreach (var source in MissedSources) yield return Fact("missed", source);
+        foreach (var mount in Mounts) yield return Fact("mount", mount);
+        foreach (var (path, isMount, since, lastId) in Dropouts)
+            yield return Fact("dropped", $"{(isMount ? "mount" : "rule")} {since:O} {lastId} {path}");
         foreach (var file in ChangedFiles) yield return Fact("changed", file);
         if (IsMachine) yield return Fact("machine", "yes");
         foreach (var volume in LiveVolumes) yield return Fact("live", volume);

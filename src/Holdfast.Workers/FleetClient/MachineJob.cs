@@ -170,6 +170,7 @@ internal sealed class MachineJob(
             Tags = [.. job.All("tag")],
             Excludes = excludes,
             AllowEmpty = job["allow-empty"] == "yes",
+            OwnMountPoints = Node.ListMountPoints(),
             Stream = dump,
             StreamName = dump is null ? "" : Required("name"),
             VolumeSnapshots = new(_snapshotOwner, Required("run"), new(UsesLvm: true), Report.Log),
@@ -216,6 +217,8 @@ internal sealed class MachineJob(
         Node.WarnOfImage(request.Path);
         var (snapshot, result) = await Report.WhileAsync(() => backup.RunAsync(request, token), meter.Read);
         Report.Summary = result.ToLine(snapshot, Elapsed);
+        if (result.FindError() is { } incomplete)
+            throw incomplete;
     }
 
     private async Task BackUpDatabaseAsync(VaultRepository vault, BackupHooks hooks, CancellationToken token)

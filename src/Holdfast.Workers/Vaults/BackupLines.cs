@@ -80,6 +80,11 @@ internal static class BackupLines
             info(NameText.ForPeople(database.Describe()));
         foreach (var finding in outcome.Findings)
             warn($"{finding}.");
+        if (outcome.Snapshot.Facts.Dropouts.Where(dropout => !dropout.IsMount).ToList() is [_, ..] skipped)
+            warn(
+                $"{Model.Points.Dropout.Describe(skipped)}. Holdfast's retention keeps that snapshot until you exclude "
+                    + "the path, back up with --accept-change, or for a job run 'holdfast vault accept-change'."
+            );
         if (outcome.Snapshot.Facts.Suspicion is { } suspicion)
             warn(
                 $"The backup is suspect: {suspicion}. Holdfast's retention keeps that snapshot. If the change is "

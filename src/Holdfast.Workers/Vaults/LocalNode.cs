@@ -19,6 +19,19 @@ internal sealed class LocalNode(string? stateDirectory, Action<string> warn)
         return trees with { Filter = filter };
     }
 
+    /// <summary>The mount points of the cluster's disks; none if this account may not read the node's state.</summary>
+    public IReadOnlyCollection<string> ListMountPoints()
+    {
+        try
+        {
+            return LockedMountPoints.Read(_state);
+        }
+        catch (UnauthorizedAccessException)
+        {
+            return [];
+        }
+    }
+
     public void WarnOfImage(string image) => SealedNodeState.WarnOfImage(_state, image, warn);
 
     public MachineOptions CreateMachineOptions(IEnumerable<SharedDisk> shared, string vault) =>

@@ -51,6 +51,7 @@ internal static class VaultLines
             Owner = snapshot.Facts.Owner,
             Source = snapshot.Facts.Source,
             Suspicion = snapshot.Facts.Suspicion,
+            Dropouts = snapshot.Facts.Dropouts is [_, ..] dropouts ? dropouts : null,
             RecoveryKey = snapshot.Facts.RecoveryKey,
             SafetyCopy = snapshot.Facts.IsSafetyCopy ? true : null,
             Repaired = snapshot.HasTag(ReservedTags.Repaired) ? true : null,

@@ -151,9 +151,9 @@ internal static class PolicyHistoryCommands
     public static Verb AcceptChange()
     {
         var vault = new Argument<string>("VAULT") { Description = "The registered vault that the backup went to." };
-        var snapshot = new Argument<string>("SNAPSHOT") { Description = "The ID of a suspect snapshot." };
+        var snapshot = new Argument<string>("SNAPSHOT") { Description = "The ID that 'holdfast coverage' gives." };
         var yes = Confirmation.Option();
-        const string Summary = "Accept a suspect change. Retention then no longer keeps the snapshots before it.";
+        const string Summary = "Accept a suspect change, or data that dropped out. The snapshots before it can expire.";
         const string Example = "holdfast vault accept-change office 4f2a9c1e --dry-run";
         return new Verb("accept-change", Summary, Example) { vault, snapshot, yes }
             .Destructive()

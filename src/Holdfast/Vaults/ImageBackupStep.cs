@@ -20,6 +20,7 @@ internal static class ImageBackupStep
         var meter = new ImageMeter(request.Path, time);
         var (snapshot, result) = await display.WhileAsync(() => new VolumeSnapshotBackup(vault, time).RunAsync(request with { Progress = meter }, cancellationToken), meter.Read);
         Summarise(run, snapshot, result, time.GetElapsedTime(started));
+        if (result.FindError() is { } incomplete) throw incomplete;
     }
 
     private static void Summarise(Invocation run, Snapshot snapshot, VolumeBackupResult result, TimeSpan elapsed)

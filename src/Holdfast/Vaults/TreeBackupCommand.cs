@@ -68,6 +68,7 @@ internal static class TreeBackupCommand
             ? await node.CreateMachineOptionsAsync(run.Socket, opened.Repository.Backend.Location, time, token)
             : null;
         request = request with { Trees = trees with { Scan = scan }, Machine = machine, Hooks = hooks };
+        request = request with { OwnMountPoints = node.ListMountPoints() };
         var (backup, started) = (new FileBackup(opened.Repository, time), time.GetTimestamp());
         var outcome = await display.WhileAsync(() => backup.RunAsync(request, token), () => backup.Progress);
         outcome.Describe(run.Json ? static _ => { } : run.Report.Info, Warn);

@@ -42,7 +42,8 @@ internal sealed class TreeBackupOptions
     private readonly Option<bool> _allowEmpty = new("--allow-empty") { Description = "Accept a source that is empty, fully excluded or only a symlink, and empty input." };
     private readonly Option<bool> _acceptChange = new("--accept-change")
     {
-        Description = "Accept a change that looks like encryption. Retention then no longer keeps the state before it.",
+        Description = "Accept a change that looks like encryption, or data that dropped out. "
+            + "Retention then no longer keeps the state before it.",
     };
     private readonly Option<string?> _minSize = Arguments.Text(
         "--min-size", "Treat standard input or command output below this size as incomplete (k, M, G, T).", "SIZE");

@@ -28,4 +28,10 @@ internal enum Mistake
 
     /// <summary>The first prune after a long gap empties the trash.</summary>
     TrashIgnoresClock,
+
+    /// <summary>A backup without the files of a lost mount is saved as a complete one.</summary>
+    LostMountUnnoticed,
+
+    /// <summary>A check takes a pack that cannot be read for an outage, and records nothing.</summary>
+    ReadErrorIsOutage,
 }

@@ -15,7 +15,7 @@ internal sealed class Site
     {
         Mistake = mistake;
         Cluster = new(World);
-        Writer = new(World);
+        Writer = new(World, mistake);
         Prunes = new(World, mistake);
         RetentionChecks = new(World, Record);
         JobChecks = new(World, Record);

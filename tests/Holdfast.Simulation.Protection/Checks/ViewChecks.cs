@@ -110,7 +110,7 @@ internal sealed class ViewChecks(World world, Record record, Views views)
         {
             CoverageGap.RpoMissed => item.Copies.Any(copy => !copy.Stale),
             CoverageGap.NoOffNodeCopy => item.Copies.Any(copy => copy.OffNode == true),
-            CoverageGap.PointMissing or CoverageGap.LogGap => item.Gaps.All(gap =>
+            CoverageGap.PointMissing or CoverageGap.LogGap or CoverageGap.DataDropped => item.Gaps.All(gap =>
                 !subject.EndsWith(gap.Kind, StringComparison.Ordinal)
             ),
             _ => item.Copies.Count > 0,

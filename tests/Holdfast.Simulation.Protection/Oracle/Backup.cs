@@ -19,6 +19,9 @@ internal sealed record Backup(string Id, Source Source, DateTimeOffset Time)
 
     public bool IsIncomplete { get; init; }
 
+    /// <summary>Gets whether it lacks a disk that an earlier backup in its vault had.</summary>
+    public bool LacksMount { get; init; }
+
     public bool IsEncrypted { get; init; } = Source.IsEncrypted;
 
     /// <summary>Gets whether it follows an encryption that a comparison with a plain backup showed.</summary>

@@ -31,6 +31,9 @@ internal sealed class Source(string name, SourceKind kind, string path)
 
     public DateTimeOffset UnreadableUntil { get; set; }
 
+    /// <summary>Gets or sets until when the disk below it is not mounted.</summary>
+    public DateTimeOffset UnmountedUntil { get; set; }
+
     public bool IsEncrypted { get; set; }
 
     /// <summary>Gets or sets whether an administrator has accepted its encryption.</summary>

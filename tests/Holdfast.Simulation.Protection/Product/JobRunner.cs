@@ -79,9 +79,16 @@ internal sealed class JobRunner(Site site)
             IsOfRelease = _world.RunsRelease,
             IsIncomplete = source.UnreadableUntil > _world.Now,
         };
-        site.Writer.Save(vault, backup, job.Options.SnapshotHost()!, site.Prunes.Assign(_view, job));
+        var host = job.Options.SnapshotHost()!;
+        if (
+            source.UnmountedUntil > _world.Now
+            && !_world.RunsRelease
+            && SnapshotWriter.FindLast(vault, host) is not null
+        )
+            backup = backup with { LacksMount = true, IsIncomplete = true };
+        site.Writer.Save(vault, backup, host, site.Prunes.Assign(_view, job));
         custody?.HasRun = true;
-        if (backup.IsIncomplete)
+        if (site.Writer.IsReportedIncomplete(backup))
             figures[RunFigures.Incomplete] = 1;
         return true;
     }
@@ -106,7 +113,7 @@ internal sealed class JobRunner(Site site)
             is null;
     }
 
-    private static bool Check(MemoryVault vault, Dictionary<string, long> figures)
+    private bool Check(MemoryVault vault, Dictionary<string, long> figures)
     {
         if (vault.Files.Exists(file => file.HasHiddenDamage))
         {
@@ -116,7 +123,10 @@ internal sealed class JobRunner(Site site)
                     {
                         HasHiddenDamage = false,
                         HasKnownDamage = true,
-                        Snapshot = file.Snapshot with { IsDamaged = true },
+                        Snapshot = file.Snapshot with
+                        {
+                            IsDamaged = !(file.IsUnreadable && site.Mistake == Mistake.ReadErrorIsOutage),
+                        },
                     }
                     : file
             );

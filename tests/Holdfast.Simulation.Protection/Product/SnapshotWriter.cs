@@ -1,7 +1,9 @@
 using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Policies;
+using Holdfast.Model.Points;
 using Holdfast.Protection.Databases;
 using Holdfast.Protection.Databases.Postgres;
+using Holdfast.Simulation.Protection.Campaigns;
 using Holdfast.Simulation.Protection.Oracle;
 using Holdfast.Simulation.Protection.Worlds;
 using Holdfast.Vault.Blobs;
@@ -12,11 +14,22 @@ using Holdfast.Workers.Jobs;
 namespace Holdfast.Simulation.Protection.Product;
 
 /// <summary>Saves snapshots with the hosts, tags and facts that the workers and commands give them.</summary>
-internal sealed class SnapshotWriter(World world)
+internal sealed class SnapshotWriter(World world, Mistake mistake)
 {
     private const long SegmentBytes = 16 << 20;
 
     public static string SystemIdOf(Backup backup) => $"{(backup.IsOfOtherCluster ? 9000 : 7000) + backup.Generation}";
+
+    /// <summary>Returns the backup with which the next one of a directory is compared.</summary>
+    public static Snapshot? FindLast(MemoryVault vault, string host) =>
+        vault
+            .Files.FindLast(file =>
+                file is { IsLive: true, Snapshot.Facts.Coverage: not null } && file.Snapshot.Hostname == host
+            )
+            ?.Snapshot;
+
+    public bool IsReportedIncomplete(Backup backup) =>
+        backup.IsIncomplete && !(backup.LacksMount && mistake == Mistake.LostMountUnnoticed);
 
     /// <summary>Reads a source. A base backup ends the log segment that it is in.</summary>
     public Backup Read(Source source, DateTimeOffset time)
@@ -36,12 +49,24 @@ internal sealed class SnapshotWriter(World world)
             Cluster = backup.IsOfOtherCluster ? "other" : World.ClusterId,
             Node = world.Node,
             Consistency = backup.Source.IsDatabase ? SnapshotConsistency.Application : SnapshotConsistency.Live,
-            IsIncomplete = backup.IsIncomplete,
+            IsIncomplete = IsReportedIncomplete(backup),
             Volumes = [.. disks.Select(World.DiskId)],
             SharedVolumes = [.. world.Disks.Paths.Select(World.DiskId)],
             FileSystems = [.. disks.Select(path => (World.DiskId(path), world.DiskUuid(path)))],
             Unknown = database?.Format() ?? [],
         };
+        if (backup is { Source.Kind: SourceKind.Directory, IsOfRelease: false, IsOfOtherCluster: false })
+            facts = facts with { Coverage = new() { Tree = "" } };
+        if (backup.LacksMount && facts.IsIncomplete && FindLast(vault, host) is { } last)
+        {
+            var lost = new Dropout($"{backup.Paths[0]}/disk", IsMount: true, last.Time, last.ShortId);
+            facts = facts with
+            {
+                MissedSources = [lost.Path],
+                Dropouts = last.Facts.Dropouts is [_, ..] open ? open : [lost],
+            };
+        }
+
         var snapshot = new Snapshot
         {
             Id = backup.Id,

@@ -47,12 +47,15 @@ internal static class FaultSteps
         if (random.Pick(vault.Files)?.Backup.Source is not { } source)
             return null;
         var since = site.World.Now.AddDays(-random.Next(1, 30));
-        return new($"vault {vault.Name} loses data of the backups of {source} since {Calendar.Describe(since)}", () =>
+        var isUnreadable = random.OneIn(2);
+        var fault = isUnreadable ? "cannot read" : "loses";
+        return new($"vault {vault.Name} {fault} data of the backups of {source} since {Calendar.Describe(since)}", () =>
             vault.Change(file =>
                 file.Backup.Source == source && file.Written > since && !file.Backup.IsLog
                     ? file with
                     {
                         HasHiddenDamage = true,
+                        IsUnreadable = isUnreadable,
                     }
                     : file
             )
@@ -92,6 +95,10 @@ internal static class FaultSteps
             random.Pick(site.World.Sources.Where(one => !one.IsDatabase))!,
             random.Next(1, LongestDays)
         );
+        if (source.Kind == SourceKind.Directory && random.OneIn(2))
+            return new($"a disk below {source} is not mounted for {days} days", () =>
+                source.UnmountedUntil = site.World.Now.AddDays(days)
+            );
         return new($"some files of {source} are unreadable for {days} days", () =>
             source.UnreadableUntil = site.World.Now.AddDays(days)
         );

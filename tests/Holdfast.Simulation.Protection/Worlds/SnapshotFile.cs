@@ -20,6 +20,9 @@ internal sealed record SnapshotFile(Backup Backup, Snapshot Snapshot)
 
     public bool HasKnownDamage { get; init; }
 
+    /// <summary>Gets whether its damage shows as an I/O error, instead of as wrong data.</summary>
+    public bool IsUnreadable { get; init; }
+
     public bool IsLive => TrashedUntil is null;
 
     public bool IsRepaired => HasKnownDamage && !Snapshot.IsDamaged;

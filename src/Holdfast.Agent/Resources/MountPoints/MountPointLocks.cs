@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Text;
 using Holdfast.Agent.Resources.Recoveries;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Linux.Files;
 using Holdfast.Linux.Mounts;
 using Holdfast.Linux.Native;
@@ -15,12 +16,9 @@ internal sealed class MountPointLocks(string stateDirectory)
 {
     public const int MostNames = 4;
 
-    private const string Header = "version 1";
+    private readonly string _file = LockedMountPoints.PathIn(stateDirectory);
 
-    private readonly string _file = Path.Join(stateDirectory, "locked-mount-points");
-
-    private List<string> Listed =>
-        field ??= File.Exists(_file) && File.ReadAllLines(_file) is [Header, .. var paths] ? [.. paths] : [];
+    private List<string> Listed => field ??= LockedMountPoints.Read(stateDirectory);
 
     /// <summary>Creates and locks the given mount points.</summary>
     /// <param name="unlockOthers">Whether the list is complete, so that no other lock is needed.</param>
@@ -105,7 +103,7 @@ internal sealed class MountPointLocks(string stateDirectory)
 
     private void Save(string[] paths)
     {
-        var text = Encoding.UTF8.GetBytes(string.Join('\n', [Header, .. paths, ""]));
+        var text = Encoding.UTF8.GetBytes(string.Join('\n', [LockedMountPoints.Header, .. paths, ""]));
         DurableFile.Write(_file, text, UnixFileMode.UserRead | UnixFileMode.UserWrite);
         Listed.Clear();
         Listed.AddRange(paths);

@@ -47,6 +47,9 @@ public sealed record SnapshotLine(
     /// <summary>Gets the suspect change that it follows; null for none.</summary>
     public Model.Points.Suspicion? Suspicion { get; init; }
 
+    /// <summary>Gets the data that has dropped out of its history without being accepted; null for none.</summary>
+    public IReadOnlyList<Model.Points.Dropout>? Dropouts { get; init; }
+
     /// <summary>Gets the policy or job that made it, as policy/ID or job/NAME; null if that is not recorded.</summary>
     public string? Owner { get; init; }
 

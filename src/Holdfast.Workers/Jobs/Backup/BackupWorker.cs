@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Holdfast.Cluster.Jobs;
 using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Jobs;
+using Holdfast.Model.Points;
 using Holdfast.Protection.Backups;
 using Holdfast.Protection.Coverage;
 using Holdfast.Protection.FileBackups;
@@ -94,6 +95,7 @@ internal sealed class BackupWorker(TimeProvider time) : SnapshotWorker<BackupJob
                 Force = FullBackups.IsDue(job.Settings, assignment.Due, full, talk.Log),
                 AllowEmpty = job.AllowEmpty,
                 DetectsSuspectChange = job.SqlServer is null,
+                OwnMountPoints = [.. assignment.Shared.Select(disk => disk.Folder), .. node.ListMountPoints()],
                 Machine = machine is null ? null : machine with { Source = source },
                 VolumeSnapshots = new(assignment.Job, attempt, assignment.MethodsFor(source, talk), talk.Log)
                 {
@@ -149,6 +151,11 @@ internal sealed class BackupWorker(TimeProvider time) : SnapshotWorker<BackupJob
 
     private static string NotesOn(MachineDescription? machine, Snapshot snapshot, DroppedPaths? dropped) =>
         (snapshot.Facts.Suspicion is { } suspicion ? $"; it is suspect: {suspicion}" : "")
+        + (
+            snapshot.Facts.Dropouts.Where(one => !one.IsMount).ToList() is [_, ..] left
+                ? $"; {Dropout.Describe(left)}"
+                : ""
+        )
         + (snapshot.Facts.ChangedFiles is [_, ..] changed ? $"; {ChangedFilesText.Of(changed)}" : "")
         + (snapshot.Facts.LiveVolumes.Count > 0 ? $"; read live: {string.Join(", ", snapshot.Facts.LiveVolumes)}" : "")
         + (dropped is null ? "" : $"; {dropped.Count} excluded by size or a marker file: see the job's log")

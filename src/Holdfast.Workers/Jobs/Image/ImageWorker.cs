@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Holdfast.Cluster.Jobs;
 using Holdfast.Contracts.Formatting;
 using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Jobs;
@@ -37,6 +38,11 @@ internal sealed class ImageWorker(TimeProvider time) : SnapshotWorker<ImageJob>(
         };
         var (snapshot, result) = await talk.WhileTellingAsync(meter.Read, time, () => new VolumeSnapshotBackup(opened.Repository, time).RunAsync(request, opened.Working));
         if (result is { MapReason: { } reason, Image: not null } && snapshot.Parent is not null) talk.Log($"everything was read: {reason}");
+        if (result.FindError() is { } error)
+            return new WorkerMessage.Result(
+                Completed: false, $"{error.Message} {error.Hint} [{error.Code}]", ErrorClass.Permanent,
+                Snapshot: snapshot.Id,
+                Figures: ImmutableSortedDictionary<string, long>.Empty.Add(RunFigures.Incomplete, 1));
         return new WorkerMessage.Result(
             Completed: true, $"image of {path}, {SizeText.Format(result.Info.Length)}, snapshot {snapshot.ShortId}{(result.Mismatches.IsEmpty ? "" : ", but changed block tracking was wrong: see the job's log")}",
             Snapshot: snapshot.Id,
