@@ -24,7 +24,8 @@ start_mariadb() {
   local options=(--no-defaults --user=nobody --datadir="$WORK/mariadb")
   chmod 755 "$WORK"
   mariadb-install-db "${options[@]}" --skip-test-db &>mariadb.log
-  mariadbd "${options[@]}" --socket="$WORK/mariadb/socket" --skip-networking --log-bin=binlog --sync-binlog=1 "$@" \
+  mariadbd "${options[@]}" --socket="$WORK/mariadb/socket" --skip-networking --log-bin=binlog --sync-binlog=1 \
+    --binlog-format=row "$@" \
     &>mariadb.log &
   await test -S mariadb/socket
   mariadb_sql 'create database bench'

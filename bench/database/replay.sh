@@ -22,7 +22,7 @@ stop_copy() {
   wait "$copy"
 }
 
-replay_holdfast() { holdfast database restore bench --target restored; }
+replay_holdfast() { holdfast database restore bench --target restored --accept-statements; }
 
 replay_client() {
   local file position

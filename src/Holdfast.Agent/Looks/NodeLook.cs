@@ -36,6 +36,7 @@ internal sealed class NodeLook(
             ),
             LookKind.Volumes => CallAsync(ListingHelpers.ListVolumes, new(helpers.RunDirectory)),
             LookKind.ReplayRisks when look.Server is { } server => CallAsync(ListingHelpers.FindReplayRisks, server),
+            LookKind.LogObstacles when look.Server is { } server => CallAsync(ListingHelpers.FindLogObstacles, server),
             LookKind.SourceSize when look.Source is { Paths: not null } source && source.Paths.All(Path.IsPathRooted) =>
                 MeasureAsync(source),
             LookKind.Probe => ProbeAsync(Given(look.Vault, "vault")),

@@ -81,6 +81,13 @@ public static class JobKinds
                 RecordFormat.RequireKey("replace-source", RestoreJob.ReplaceSourceFormat, format, $"Job {role.Name}");
             foreach (var key in PruneJob.OverrideKeys.Where(job.Properties.ContainsKey))
                 RecordFormat.RequireKey(key, PruneJob.OverrideFormat, format, $"Job {role.Name}");
+            if (job.Properties.ContainsKey(DatabaseJob.AcceptStatementsKey))
+                RecordFormat.RequireKey(
+                    DatabaseJob.AcceptStatementsKey,
+                    DatabaseJob.AcceptStatementsFormat,
+                    format,
+                    $"Job {role.Name}"
+                );
             if (job.Properties.ContainsKey(BackupJob.MachineKey))
                 RecordFormat.RequireKey(BackupJob.MachineKey, 2, format, $"Job {role.Name}");
             foreach (var key in ImageKeys.Names.Where(job.Properties.ContainsKey))

@@ -35,5 +35,8 @@ public abstract record JobOptions
 /// <summary>The options of a job that works on a vault.</summary>
 public abstract record VaultJob(JobVault Vault) : JobOptions
 {
+    /// <summary>The figure of a copy or a check that found its vault to be another one under a second name.</summary>
+    public const string AliasFigure = "vaultAlias";
+
     public override IEnumerable<JobVault> Vaults() => [Vault];
 }

@@ -45,4 +45,11 @@ internal static class SharedKeys
         "snapshots",
         "IDs of the snapshots to copy or repair. The default is all."
     );
+
+    public static PropertyRule AcceptStatements { get; } =
+        Text(
+            DatabaseJob.AcceptStatementsKey,
+            "Replay MariaDB's or MySQL's log although statements changed rows, whose result can differ: "
+                + "on or off (the default)."
+        );
 }

@@ -47,6 +47,10 @@ public sealed record DatabaseWanted(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool FollowsTime { get; init; }
 
+    /// <summary>Gets whether rows may be replayed from statements, whose result can differ from the source's.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool AcceptStatements { get; init; }
+
     public bool ChangesReplay() => new[] { SkipGtids, SkipTables, ServerOptions }.Any(list => list is { Count: > 0 });
 
     /// <summary>The product's own command that restores it, but for how its vault is opened and for <see cref="Names"/>, which come after it.</summary>
@@ -69,6 +73,7 @@ public sealed record DatabaseWanted(
             .. (SkipGtids ?? []).SelectMany(gtid => Given("--skip-gtid", gtid)),
             .. (SkipTables ?? []).SelectMany(table => Given("--skip-table", table)),
             .. (ServerOptions ?? []).SelectMany(option => Given("--server-option", option)),
+            .. AcceptStatements ? (string[])["--accept-statements"] : [],
         ];
 
     /// <summary>The end of that command.</summary>

@@ -68,6 +68,9 @@ public enum LookKind
     /// <summary>What would make a replay of a running server's binary log inexact.</summary>
     ReplayRisks,
 
+    /// <summary>The setting that keeps a running server's log from being usable.</summary>
+    LogObstacles,
+
     /// <summary>The size of what a backup would read, and the patterns that match nothing.</summary>
     SourceSize,
 }

@@ -21,6 +21,9 @@ public sealed record DatabaseServer
     /// <summary>Gets whether MariaDB's or MySQL's binary log is backed up, for point-in-time recovery.</summary>
     public bool? BinaryLog { get; init => field = value == true ? true : null; }
 
+    /// <summary>Gets whether that log may be replayed although it has statements, whose result can differ.</summary>
+    public bool? AcceptStatements { get; init => field = value == true ? true : null; }
+
     /// <summary>Gets a MariaDB or MySQL option file with the credentials.</summary>
     public string? OptionFile { get; init; }
 

@@ -18,6 +18,8 @@ internal sealed class DatabaseSurvey(
     DateTimeOffset? inServiceAt
 )
 {
+    public bool AcceptsStatements { get; init; }
+
     /// <summary>Whether a snapshot is more than the record of a restore.</summary>
     public static bool HasData(Snapshot snapshot) =>
         DatabaseFacts.Of(snapshot) is not { } facts || TimelineReservation.Of(new(snapshot, facts)) is null;
@@ -88,7 +90,10 @@ internal sealed class DatabaseSurvey(
         if (selected.Snapshot is not { } snapshot)
             return null;
         var facts = DatabaseFacts.Of(snapshot)!;
-        var point = new DatabaseWanted(name, facts.Id, Base: snapshot.Id, ReplaceSource: !mapping.IsRehearsal);
+        var point = new DatabaseWanted(name, facts.Id, Base: snapshot.Id, ReplaceSource: !mapping.IsRehearsal)
+        {
+            AcceptStatements = AcceptsStatements,
+        };
         var chain = ChainOf(all, snapshot);
         if (facts.Engine != PostgresEngine.EngineName && chain.TrueForAll(entry => entry.IsBase))
             return point;

@@ -48,6 +48,7 @@ internal sealed partial class RebuildOptions(IReadOnlyDictionary<string, string>
             null
         ),
         SafetyCopyStep.SkipOption,
+        Rewinds.DatabaseScenario.AcceptStatements,
         new(
             Rehearse,
             "Rehearse",
@@ -61,6 +62,8 @@ internal sealed partial class RebuildOptions(IReadOnlyDictionary<string, string>
     public bool Overwrite => options.ContainsKey("overwrite");
 
     public bool NumericOwners => options.ContainsKey("numeric-owners");
+
+    public bool AcceptsStatements => options.ContainsKey(Rewinds.DatabaseScenario.AcceptStatements.Name);
 
     public bool NoSafetyCopy => options.ContainsKey(SafetyCopyStep.SkipOption.Name);
 

@@ -66,7 +66,10 @@ internal sealed class RebuildSurvey(
             );
         var point = selector.AsOf
             ?? snapshots.Where(DatabaseSurvey.HasData).Select(one => one.Time).Append(snapshot.Time).Max();
-        var databaseSurvey = new DatabaseSurvey(context, selector, mapping, isRepeated ? point : selector.AsOf);
+        var databaseSurvey = new DatabaseSurvey(context, selector, mapping, isRepeated ? point : selector.AsOf)
+        {
+            AcceptsStatements = options.AcceptsStatements,
+        };
 
         Dictionary<string, DatabaseSource> databases = [];
         foreach (var role in view.Roles.Values.Select(role => role.Value))

@@ -11,6 +11,14 @@ internal sealed class DatabaseScenario : IDisasterScenario
     public const string Name = "database";
     public const string Timeline = "timeline";
 
+    public static ScenarioOption AcceptStatements { get; } =
+        new(
+            "accept-statements",
+            "Accept statements",
+            "Replay MariaDB's or MySQL's log although statements changed rows, whose result can differ.",
+            null
+        );
+
     public ScenarioInfo Info { get; } =
         new(
             Name,
@@ -33,6 +41,7 @@ internal sealed class DatabaseScenario : IDisasterScenario
                     "PostgreSQL's timeline. The default is the one in service at that time.",
                     "N"
                 ),
+                AcceptStatements,
             ]
         );
 
@@ -52,7 +61,8 @@ internal sealed class DatabaseScenario : IDisasterScenario
             var text => throw ScenarioErrors.InvalidOption(Timeline, $"is '{text}'; it must be a number from 1."),
         };
         var survey = new RewindSurvey(context, cancellationToken);
-        return RewindPlanner.Plan(await survey.RunAsync(options[Name], context.AsOf!.Value, timeline));
+        var facts = await survey.RunAsync(options[Name], context.AsOf!.Value, timeline);
+        return RewindPlanner.Plan(facts with { AcceptsStatements = options.ContainsKey(AcceptStatements.Name) });
     }
 
     public IReadOnlyList<ScenarioStep> StepsOf(RecoveryPlan plan) => new RewindSteps(plan).All();

@@ -39,6 +39,8 @@ internal sealed record RewindFacts(
     /// <summary>Gets the data directory as its node sees it; null while the role is not online.</summary>
     public PathFacts? Data { get; init; }
 
+    public bool AcceptsStatements { get; init; }
+
     /// <summary>Gets the names of all jobs in the cluster.</summary>
     public IReadOnlyList<string> Jobs { get; init; } = [];
 

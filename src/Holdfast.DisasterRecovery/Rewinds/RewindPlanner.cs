@@ -138,7 +138,10 @@ internal static class RewindPlanner
             Timeline: restore.Timeline,
             Base: restore.Base.Snapshot.Id,
             ReplaceSource: true
-        );
+        )
+        {
+            AcceptStatements = facts.AcceptsStatements,
+        };
         var job = new RestoreJob(facts.LogJob!.Options.Vault, restored, null, [], Overwrite: false, point)
         {
             Programs = database.Bases[0].Options.Programs,

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Holdfast.Contracts.Policies;
 using Holdfast.Hosting;
 using Holdfast.Management.Compliance;
+using Holdfast.Management.People;
 using Holdfast.Management.Policies;
 using static Holdfast.Management.Api.ListQueries;
 
@@ -20,12 +21,15 @@ internal sealed class PolicyOperations(PolicyDesk desk, PolicyStatusService stat
         PolicyApi.Put.HandledBy(async (http, by, policy) =>
         {
             var stop = http.RequestAborted;
-            var effects = await retention.OfBatchAsync(await desk.PlanAsync(policy, stop), stop);
+            var batch = await desk.PlanAsync(policy, stop);
+            await RequireUsableLogsAsync(batch, named: false, by, stop);
+            var effects = await retention.OfBatchAsync(batch, stop);
             return effects.AddTo(await desk.PutAsync(NodeApi.Part(http, "name"), policy, by, stop));
         }),
         PolicyApi.Preview.HandledBy(async (http, by, policy) =>
         {
-            var batch = await desk.PlanAsync(policy, http.RequestAborted);
+            var planned = await desk.PlanAsync(policy, http.RequestAborted);
+            var batch = await probe.CheckNewLogsAsync(planned, by, http.RequestAborted);
             var effects = retention.OfBatchAsync(batch, http.RequestAborted);
             var preview = await probe.AnnotateAsync(batch.Previews[0], batch.Policies[0], by, http.RequestAborted);
             return (await effects).AddTo(preview);
@@ -36,7 +40,9 @@ internal sealed class PolicyOperations(PolicyDesk desk, PolicyStatusService stat
         PolicyApi.Apply.HandledBy(async (http, by, yaml) =>
         {
             var stop = http.RequestAborted;
-            var effects = await retention.OfBatchAsync(await desk.BatchAsync(yaml, stop), stop);
+            var batch = await desk.BatchAsync(yaml, stop);
+            await RequireUsableLogsAsync(batch, named: true, by, stop);
+            var effects = await retention.OfBatchAsync(batch, stop);
             return effects.AddTo(Booleans.Parse(http.Request.Query["dryRun"]) is true
                 ? await probe.AnnotateAsync(await desk.WouldApplyAsync(yaml, by.Caller, stop), yaml, by, stop)
                 : await desk.ApplyAsync(yaml, by, stop));
@@ -44,4 +50,10 @@ internal sealed class PolicyOperations(PolicyDesk desk, PolicyStatusService stat
         PolicyApi.ListItems.HandledBy((http, _) => Task.FromResult<ImmutableArray<ThingCompliance>>(
             [.. compliance.Things.Where(thing => (Text(http, "state") is not { } state || thing.State.ToString().Equals(state, StringComparison.OrdinalIgnoreCase)) && (Text(http, "policy") is not { } policy || thing.Policy == policy))])),
     ];
+
+    private async Task RequireUsableLogsAsync(PolicyBatch? batch, bool named, Person by, CancellationToken stop)
+    {
+        if (batch is not null && batch.Previews.All(preview => preview.Problems.IsEmpty))
+            (await probe.CheckNewLogsAsync(batch, by, stop)).ThrowIfInvalid(named);
+    }
 }

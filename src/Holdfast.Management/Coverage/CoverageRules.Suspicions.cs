@@ -5,7 +5,7 @@ using Holdfast.Model.Points;
 
 namespace Holdfast.Management.Coverage;
 
-// The suspect changes that nobody has accepted.
+// The suspect changes and dropouts that nobody has accepted.
 internal sealed partial class CoverageRules
 {
     /// <summary>An acceptance reaches a copy by itself, so only the vaults of the item's backup jobs count.</summary>
@@ -14,18 +14,12 @@ internal sealed partial class CoverageRules
         List<VaultJobFacts> jobs
     ) =>
         from job in sources.Exists(source => source.Series.Content.Facts.Suspicion is not null) ? jobs : []
-        let newest = sources
-            .Where(source =>
-                source.Series.Content.Host == job.Options.SnapshotHost()
-                && VaultState.Normalize(source.Vault.Location) == job.Vault
-            )
-            .SelectMany(source => source.Series.Snapshots, (source, snapshot) => (source, snapshot))
-            .Where(one => !one.snapshot.IsInTrash)
-            .OrderByDescending(one => (one.snapshot.Time, one.source.Series.Content.Facts.Suspicion is null))
+        let newest = HistoryOf(job, sources)
+            .OrderByDescending(one => (one.Snapshot.Time, one.Source.Series.Content.Facts.Suspicion is null))
             .FirstOrDefault()
-        let suspicion = newest.source?.Series.Content.Facts.Suspicion
+        let suspicion = newest.Source?.Series.Content.Facts.Suspicion
         where suspicion is not null
-        select (newest.source, newest.snapshot, suspicion);
+        select (newest.Source, newest.Snapshot, suspicion);
 
     private static bool IsAt(SeriesSnapshot snapshot, DateTimeOffset time) =>
         (snapshot.Time - time).Duration() < TimeSpan.FromMilliseconds(1);
@@ -57,4 +51,37 @@ internal sealed partial class CoverageRules
             ),
             ClosingCommands.AcceptChange(vault, open.Newest.Id)
         );
+
+    private static IEnumerable<(string Kind, string Reason, ClosingCommands.Remedy Remedy)> Dropouts(
+        List<Source> sources,
+        List<VaultJobFacts> jobs
+    ) =>
+        from job in sources.Exists(source => source.Series.Content.Facts.Dropouts is not null) ? jobs : []
+        let history = HistoryOf(job, sources)
+            .OrderByDescending(one => one.Snapshot.Time)
+            .ThenBy(one => one.Source.Series.Content.Facts.Dropouts?.Count)
+            .ToList()
+        from newest in history.Take(1)
+        let dropouts = newest.Source.Series.Content.Facts.Dropouts
+        where dropouts is not null
+        let last = history.Find(one => IsAt(one.Snapshot, dropouts[0].Since)).Snapshot ?? newest.Snapshot
+        select (
+            CoverageGap.DataDropped,
+            ControlCharacters.EscapeLine(
+                $"In vault {newest.Source.Vault.Name}, {Dropout.Describe(dropouts)}. Retention keeps that snapshot "
+                    + "until the data is saved again, or you exclude the path or accept the change."
+            ),
+            ClosingCommands.AcceptChange(newest.Source.Vault, last.Id)
+        );
+
+    private static IEnumerable<(Source Source, SeriesSnapshot Snapshot)> HistoryOf(
+        VaultJobFacts job,
+        List<Source> sources
+    ) =>
+        from source in sources
+        where source.Series.Content.Host == job.Options.SnapshotHost()
+        where VaultState.Normalize(source.Vault.Location) == job.Vault
+        from snapshot in source.Series.Snapshots
+        where !snapshot.IsInTrash
+        select (source, snapshot);
 }

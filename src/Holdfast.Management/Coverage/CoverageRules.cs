@@ -30,6 +30,7 @@ internal sealed partial class CoverageRules
     private readonly VaultRpos _rpos;
     private readonly LossGaps _losses;
     private readonly HashSet<string> _acceptedLosses = [];
+    private readonly HashSet<string?> _aliases;
     private readonly ContentIndex<Source> _sources;
 
     private CoverageRules(CoverageInput input)
@@ -55,6 +56,7 @@ internal sealed partial class CoverageRules
             .Jobs.Where(job => job.Options is ProofJob { Snapshot: null })
             .ToLookup(job => (job.Vault, ((ProofJob)job.Options).Host));
         (_rpos, _losses) = (new(input), new(input));
+        _aliases = [.. input.Jobs.Select(job => job.Alias)];
         _checkJobs = input.Jobs.Where(job => job.Options is CheckJob).ToLookup(job => job.Vault);
 
         // A full or read-only vault cannot record its damage, so the jobs' results count too.
@@ -210,7 +212,7 @@ internal sealed partial class CoverageRules
         foreach (var source in sources.Where(source => WhyUnusable(source, item) is null))
         {
             var usable = source.Usable;
-            if (usable is [var newest, ..])
+            if (usable is [var newest, ..] && !_aliases.Contains(VaultState.Normalize(source.Vault.Location)))
                 copies.Add((source.Vault, CopyOf(source, newest, item, data)));
             var location = VaultState.Normalize(source.Vault.Location);
             var testers = _testJobs[(location, source.Series.Content.Host)].Concat(_testJobs[(location, null)]);
@@ -252,7 +254,8 @@ internal sealed partial class CoverageRules
             .Concat(result.Copies.Count == 0 ? [] : FailedChecks(sources).Take(1))
             .Concat(result.Copies.Count == 0 ? [] : FailedTests(tests).Take(1))
             .Concat(SuspectChanges(sources, jobs).Take(1))
-            .Concat(_losses.Of(hosts).UnionBy(RecoveryGaps(sources, jobs), gap => gap.Kind));
+            .Concat(Dropouts(sources, jobs).Take(1))
+            .Concat(_losses.Of(hosts).UnionBy(RecoveryGaps(sources, jobs).Concat(UnusableLogs(jobs)), gap => gap.Kind));
         return result with
         {
             Gaps =
@@ -282,6 +285,25 @@ internal sealed partial class CoverageRules
         backups
             .SelectMany(backup => _walJobs[(backup.Vault, backup.Options.SnapshotHost())])
             .FirstOrDefault(log => log is { IsWal: true, IsEnabled: true, Info.Last.State: JobState.Failed });
+
+    /// <summary>The log jobs whose server does not give them a log from which its commits can be restored.</summary>
+    private IEnumerable<(string Kind, string Reason, ClosingCommands.Remedy Remedy)> UnusableLogs(
+        List<VaultJobFacts> backups
+    ) =>
+        from log in backups.SelectMany(backup => _walJobs[(backup.Vault, backup.Options.SnapshotHost())])
+        let last = log is { IsWal: true, IsEnabled: true } ? log.Info?.Last : null
+        where
+            last is not null
+            && (
+                last.Figures.ContainsKey(DatabaseJob.ArchiveFailingFigure)
+                || last.Figures.ContainsKey(DatabaseJob.StatementsFigure)
+                || last.Reason.EndsWith("[database.archive-failing]", StringComparison.Ordinal)
+            )
+        select (
+            CoverageGap.LogGap,
+            ControlCharacters.EscapeLine($"Job {log.Name} reported: {last.Reason.TrimEnd('.')}."),
+            ClosingCommands.SaveLog(log)
+        );
 
     private static string DescribeFailure(VaultJobFacts log) =>
         ControlCharacters.EscapeLine($"Job {log.Name} failed to save its log: {log.Info!.Last!.Reason.TrimEnd('.')}.");

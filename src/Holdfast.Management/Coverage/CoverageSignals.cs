@@ -92,6 +92,7 @@ internal static class CoverageSignals
             CoverageGap.VolumeMissing => "lacks a volume in its newest backup",
             CoverageGap.CheckFailed => "has backups in a damaged vault",
             CoverageGap.SuspectChange => "has changed as if it had been encrypted",
+            CoverageGap.DataDropped => "has data that its backups no longer save",
             CoverageGap.PointMissing => "has lost restore points that were removed outside Holdfast",
             CoverageGap.LogGap => "has a gap in its log, so its latest commits cannot be restored",
             CoverageGap.VerificationFailed => "failed its test restore",

@@ -47,6 +47,13 @@ internal sealed record VaultJobFacts(
 
     public bool IsBackup => !IsWal && Options.SnapshotHost() is not null;
 
+    /// <summary>Gets the vault that its last run found to be a second name of another; null for none.</summary>
+    public string? Alias =>
+        Info?.Last?.Figures.ContainsKey(VaultJob.AliasFigure) != true ? null
+        : Options is CopyJob { Source.Location: var source } && VaultPlace.IsSecondName(source, Options.Vault.Location)
+            ? VaultState.Normalize(source)
+        : Vault;
+
     public static IEnumerable<VaultJobFacts> Of(ClusterTopology topology) =>
         from role in topology.Roles.Values
         from resource in role.Resources

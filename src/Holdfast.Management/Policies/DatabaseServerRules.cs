@@ -23,6 +23,7 @@ internal static class DatabaseServerRules
             ("spool", server.Spool, engine.UsesSpool, true),
             ("socket", server.Socket, engine.UsesBinaryLog, false),
             ("binaryLog", server.BinaryLog, engine.UsesBinaryLog, false),
+            ("acceptStatements", server.AcceptStatements, engine.UsesBinaryLog, false),
             ("optionFile", server.OptionFile, engine.UsesBinaryLog, true),
             ("passwordSecret", server.PasswordSecret, engine.UsesBinaryLog, false),
             ("cloneDirectory", server.CloneDirectory, engine.UsesClone, true),

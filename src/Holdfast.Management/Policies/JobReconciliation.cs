@@ -46,7 +46,8 @@ internal sealed record JobReconciliation(
                 continue;
             var isSame = JobDigest.Of(present) == JobDigest.Of(job.Role);
             var isIntact = JobDigest.IsIntact(present);
-            if (!isSame && !(canUpdate && isIntact && !LosesAMount(compiled, job, present)))
+            var needsConsent = LosesAMount(compiled, job, present) || AdoptsMore(job, present);
+            if (!isSame && !(canUpdate && isIntact && !needsConsent))
                 held.Add((job, present));
             else if (canUpdate && !(isSame && isIntact))
                 updates.Add(Update(present, job.Role, withDigest: true));
@@ -154,6 +155,12 @@ internal sealed record JobReconciliation(
     private static bool LosesAMount(CompiledPolicy compiled, PolicyJob job, RoleSpec present) =>
         compiled.Things.Any(item => item.Key == job.Thing && item.Class.FollowsMounts)
         && PolicyJobKeys.JobOf(present)!.List("paths").Except(job.Role.Resources[0].List("paths")).Any();
+
+    // The copy's vault may have that history already, and its retention would begin to expire it.
+    private static bool AdoptsMore(PolicyJob job, RoleSpec present) =>
+        job.Purpose == "copy"
+        && JobDigest.KeysOf(job.Role).GetValueOrDefault(PolicyJobKeys.Adopted) is { } adopted
+        && !adopted.Equals(JobDigest.KeysOf(present).GetValueOrDefault(PolicyJobKeys.Adopted));
 
     private static bool IsMisdirected(PolicyJob job, RoleSpec present) =>
         job.Purpose is "backup" or "log" or "copy" && PolicyJobKeys.VaultOf(present) != PolicyJobKeys.VaultOf(job.Role);

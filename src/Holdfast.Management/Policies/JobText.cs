@@ -34,6 +34,7 @@ internal sealed class JobText(string name, string run)
         var password = new YamlBuilder().Add("MYSQL_PWD", new YamlBuilder().Add("secret", server?.PasswordSecret));
         return Add("engine", server?.Engine).Add("data", server?.Data).Add("superuser", server?.User)
             .Add("socket", server?.Socket).Add("option-file", server?.OptionFile)
+            .Add("accept-statements", server?.AcceptStatements == true ? "on" : null)
             .Done(_fields.Add("environment", password));
     }
 

@@ -68,10 +68,13 @@ internal sealed class PolicyJobWriter(
             : [("backup", job)];
     }
 
+    // A copy holds what the first vault has adopted too.
     private Dictionary<string, string> AdoptionsOf(ProtectedThing item) =>
         histories
             .AdoptionsOf(policy.Identity, item.Key, vault.Name)
-            .ToDictionary(adoption => adoption.History, adoption => RetentionClaims.FormatTime(adoption.Until));
+            .Concat(_copy is null ? [] : histories.AdoptionsOf(policy.Identity, item.Key, first.Name))
+            .GroupBy(adoption => adoption.History, adoption => adoption.Until)
+            .ToDictionary(history => history.Key, history => RetentionClaims.FormatTime(history.Max()));
 
     private JobText Copy(ProtectedThing item, string name, PolicyCopyTarget copy)
     {

@@ -27,6 +27,48 @@ internal sealed class PolicyProbe(
     private const int MaxParallel = 4;
     private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(7);
 
+    /// <summary>
+    /// Adds a problem for each new log job whose server is running and writes no usable log. An existing one shows a
+    /// gap instead, so that its policy stays editable.
+    /// </summary>
+    public async Task<PolicyBatch> CheckNewLogsAsync(PolicyBatch batch, Person by, CancellationToken stop)
+    {
+        List<PolicyPreview> previews = [];
+        foreach (var (compiled, preview) in batch.Compiled.Zip(batch.Previews))
+        {
+            var checks =
+                from job in compiled.Jobs
+                where job.Purpose == "log" && preview.Jobs.Any(one => one.Name == job.Name && one.Action == "create")
+                join item in compiled.Things on job.Thing equals item.JobKey
+                where item.Server is { Programs: null, OptionFile: null, PasswordSecret: null, AcceptStatements: null }
+                from node in NodesOf(job, item)
+                select new Check("things", item.Name, node, new(LookKind.LogObstacles) { Server = AddressOf(item) });
+            var found = await WithinLimitAsync([.. checks.Distinct()], FindAsync, stop);
+            previews.Add(preview with { Problems = [.. preview.Problems, .. found.SelectMany(problems => problems)] });
+        }
+
+        return previews.Count == batch.Previews.Length ? batch with { Previews = [.. previews] } : batch;
+
+        async Task<IEnumerable<PolicyProblem>> FindAsync(Check check, CancellationToken limit)
+        {
+            try
+            {
+                var output = await agent.DownloadAsync(
+                    NodeVaultApi.Look.At(check.Node!),
+                    check.Request,
+                    limit,
+                    by.Caller
+                );
+                return from obstacle in LookOutput.Read(ListingHelpers.FindLogObstacles, output)
+                    select new PolicyProblem(check.Field, $"include {check.Subject}, whose server {obstacle}");
+            }
+            catch (Exception error) when (error is HoldfastException || limit.IsCancellationRequested)
+            {
+                return [];
+            }
+        }
+    }
+
     public async Task<PolicyPreview> AnnotateAsync(
         PolicyPreview preview,
         Policy policy,
@@ -138,6 +180,12 @@ internal sealed class PolicyProbe(
         }
     }
 
+    private static ServerAddress AddressOf(ProtectedThing item) =>
+        new(item.Name, item.Server!.Engine, item.Server.Data, item.Server.Socket, item.Server.User)
+        {
+            Spool = item.Server.Spool,
+        };
+
     private static string? UserOf(Policy policy) => policy.User ?? (Environment.IsPrivilegedProcess ? "nobody" : null);
 
     private IEnumerable<Check> ChecksOf(CompiledPolicy compiled, string? user)
@@ -154,11 +202,8 @@ internal sealed class PolicyProbe(
             yield return new("vaults", vault.Name, node ?? vault.Node, new(LookKind.Probe, vault.Location));
             foreach (var path in item.Class.ProbedPaths(item))
                 yield return new("things", path, node, new(LookKind.Directories, Path: path) { User = user });
-            if (item.Server is { BinaryLog: true, Programs: null, OptionFile: null, PasswordSecret: null } server)
-            {
-                var address = new ServerAddress(item.Name, server.Engine, server.Data, server.Socket, server.User);
-                yield return new("things", item.Name, node, new(LookKind.ReplayRisks) { Server = address });
-            }
+            if (item.Server is { BinaryLog: true, Programs: null, OptionFile: null, PasswordSecret: null })
+                yield return new("things", item.Name, node, new(LookKind.ReplayRisks) { Server = AddressOf(item) });
         }
     }
 

@@ -18,14 +18,35 @@ internal static class PolicyStatusRules
     {
         if (policy.Suspended)
             return new(policy.Name, PolicyStatus.Suspended);
-        if (unreachable is [var (vault, reason), ..])
-            return new(policy.Name, PolicyStatus.Unreachable, $"Vault {vault} is unreachable. {reason}");
 
+        // A copy that is away must not hide why the backups themselves fail.
+        var status = OfJobs(policy, jobs, problems);
+        var reasons = unreachable.Select(one => $"Vault {one.Vault} is unreachable. {one.Reason}");
+        if (unreachable.Count == 0)
+            return status;
+        var isOnlyCopies = unreachable.All(one => policy.CopyTo(one.Vault) is not null) && status.Job is not null;
+        return new(
+            policy.Name,
+            PolicyStatus.Unreachable,
+            string.Join(' ', isOnlyCopies ? reasons.Append(status.Reason) : reasons)
+        );
+    }
+
+    private static PolicyStatusInfo OfJobs(
+        Policy policy,
+        IEnumerable<JobInfo> jobs,
+        IReadOnlyList<PolicyProblem> problems
+    )
+    {
         var affected = jobs.Select(job => OfJob(policy.Name, job)).OfType<PolicyStatusInfo>().ToList();
         if (affected.MinBy(job => job.Status) is { } worst)
         {
-            var others = affected.Count > 1 ? $" Also affected: {Plural.Of(affected.Count - 1, "other job")}." : "";
-            return worst with { Reason = worst.Reason + others };
+            var copy = jobs.Where(job => job is { Kind: "copy", Last.State: JobState.Failed } && job.Name != worst.Job)
+                .Select(job => $" {OfJob(policy.Name, job)!.Reason}")
+                .FirstOrDefault();
+            var rest = affected.Count - (copy is null ? 1 : 2);
+            var others = rest > 0 ? $" Also affected: {Plural.Of(rest, "other job")}." : "";
+            return worst with { Reason = worst.Reason + copy + others };
         }
 
         var isNew = jobs.Any(job => PolicyNames.IsBackupKind(job.Kind) && job.Last is null);

@@ -40,7 +40,7 @@ internal sealed class PolicyStatusService(
             foreach (var job in byPolicy[policy.Name])
                 jobs.Add(await WithLastOutcomeAsync(job, cancellationToken));
             var compiled = policies.Compile(policy);
-            var status = PolicyStatusRules.Of(policy, vaults.Unreachable(policy.Vaults), jobs, compiled.Problems);
+            var status = PolicyStatusRules.Of(policy, vaults.Unreachable(policy.AllVaults), jobs, compiled.Problems);
             status = FleetPolicyReport.Annotate(status, policy, machines);
             status = PolicyCoverage.Annotate(status, policy, coverage.Latest, items[policy.Name]);
             if (

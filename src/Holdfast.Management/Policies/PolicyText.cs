@@ -141,6 +141,7 @@ public static class PolicyText
             node.Add("server", new YamlBuilder().Add("engine", server.Engine).Add("data", server.Data).Add("spool", server.Spool).Add("user", server.User).Add("socket", server.Socket)
                 .Add("binary-log", server.BinaryLog == true ? "on" : null).Add("option-file", server.OptionFile)
                 .Add("password-secret", server.PasswordSecret).Add("clone-directory", server.CloneDirectory)
+                .Add("accept-statements", server.AcceptStatements == true ? "on" : null)
                 .Add("programs", server.Programs));
         return node;
     }
@@ -277,6 +278,7 @@ public static class PolicyText
             User = fields.TakeText("user"),
             Socket = fields.TakeText("socket"),
             BinaryLog = fields.TakeBoolean("binary-log", false),
+            AcceptStatements = fields.TakeBoolean("accept-statements", false),
             OptionFile = fields.TakeText("option-file"),
             PasswordSecret = fields.TakeText("password-secret"),
             CloneDirectory = fields.TakeText("clone-directory"),

@@ -97,6 +97,8 @@ internal sealed class RestoreDesk(AgentLink agent, VaultDesk vaults, JobDesk job
         await MayLookInsideAsync(asked.Inside ? asked.InsideOptions ?? new() : null, cancellationToken);
         if (asked.Database?.Gtid is not null)
             await format.RequireAsync("Recovery to a GTID", cancellationToken, EngineCapabilities.BinaryLogFormat);
+        if (asked.Database?.AcceptStatements == true)
+            await format.RequireAsync("acceptStatements", cancellationToken, DatabaseJob.AcceptStatementsFormat);
         if (asked.Database?.ChangesReplay() == true)
             await format.RequireAsync("Changing a replay", cancellationToken, DatabaseWanted.ReplayFormat);
         if (follower.Status?.Nodes.All(known => known.Name != NodeName.Normalize(asked.Node)) != false) throw Invalid($"node: there is no node '{asked.Node}'.", "GET /api/v1/nodes lists them.");

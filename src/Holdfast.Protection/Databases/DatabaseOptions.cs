@@ -22,6 +22,9 @@ public sealed record DatabaseOptions
     /// <summary>Gets where MySQL writes the temporary clone of a base backup.</summary>
     public string? CloneDirectory { get; init; }
 
+    /// <summary>Gets whether the backups record that statements in their binary log may be replayed.</summary>
+    public bool AcceptsStatements { get; init; }
+
     /// <summary>Gets the directory of the engine's programs.</summary>
     public string? Programs { get; init; }
 

@@ -13,6 +13,12 @@ public sealed record LogBackupResult(
     /// <summary>Gets the time of the newest data in the vault if there is a <see cref="Warning"/>.</summary>
     public DateTimeOffset? SecuredUntil { get; init; }
 
+    /// <summary>Gets whether PostgreSQL has finished a segment that did not reach the spool.</summary>
+    public bool IsArchiveFailing { get; init; }
+
+    /// <summary>Gets why a replay of the binary log will be refused; null if it will not.</summary>
+    public string? StatementProblem { get; init; }
+
     /// <summary>Gets whether the run listed the vault's snapshots, as one run in each hour does.</summary>
     public bool HasListed { get; init; }
 

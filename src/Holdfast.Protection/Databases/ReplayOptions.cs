@@ -12,5 +12,8 @@ public sealed record ReplayOptions(
 {
     public static ReplayOptions None { get; } = new([], [], []);
 
+    /// <summary>Gets whether rows may be replayed from statements, whose result can differ from the source's.</summary>
+    public bool AcceptsStatements { get; init; }
+
     public bool IsEmpty => SkipGtids.Count + SkipTables.Count + ServerOptions.Count == 0;
 }

@@ -56,9 +56,13 @@ internal static class DatabaseRestorePoint
             {
                 Timeline = database.Timeline,
                 InServiceAt = database.FollowsTime ? database.Time : null,
-                Replay = database.ChangesReplay()
-                    ? new(database.SkipGtids ?? [], database.SkipTables ?? [], database.ServerOptions ?? [])
-                    : ReplayOptions.None,
+                Replay =
+                    database.ChangesReplay() || database.AcceptStatements
+                        ? new(database.SkipGtids ?? [], database.SkipTables ?? [], database.ServerOptions ?? [])
+                        {
+                            AcceptsStatements = database.AcceptStatements,
+                        }
+                        : ReplayOptions.None,
             }
             : throw new UsageException(
                 "target-twice",

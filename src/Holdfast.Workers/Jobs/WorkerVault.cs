@@ -56,6 +56,22 @@ internal sealed class WorkerVault : IAsyncDisposable
     public static Task<WorkerVault> OpenAsync(JobVault vault, WorkerAssignment assignment, VaultUse use, WorkerTalk talk, TimeProvider time, CancellationToken stop, bool asItIs = false) =>
         talk.PhaseAsync("open vault", () => OpenNowAsync(vault, assignment, use, talk, time, asItIs, stop));
 
+    /// <summary>Whether this vault's lock appears at another location. False if that does not answer.</summary>
+    public async Task<bool> IsAlsoAtAsync(string location, WorkerAssignment assignment, TimeProvider time)
+    {
+        try
+        {
+            var logins = VaultLogin.EnvironmentOf(assignment.Logins, location, Environment.GetEnvironmentVariable);
+            VaultConnectOptions options = new() { Time = time, Environment = logins, Retry = null };
+            await using var other = VaultBackends.Open(VaultUrl.Parse(location), options);
+            return await Lock.AppearsInAsync(other, Working);
+        }
+        catch (HoldfastException)
+        {
+            return false;
+        }
+    }
+
     private static async Task<WorkerVault> OpenNowAsync(JobVault vault, WorkerAssignment assignment, VaultUse use, WorkerTalk talk, TimeProvider time, bool asItIs, CancellationToken stop)
     {
         var place = vault.Location;

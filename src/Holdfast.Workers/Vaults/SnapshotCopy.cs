@@ -67,6 +67,21 @@ internal sealed class SnapshotCopy(
         );
     }
 
+    public static async Task<bool> IsOneVaultAsync(
+        VaultRepository source,
+        VaultRepository target,
+        VaultLock targetLock,
+        CancellationToken token
+    ) => source.Config.Id == target.Config.Id && await targetLock.AppearsInAsync(source.Backend, token);
+
+    public static HoldfastException OneVault(VaultRepository source, VaultRepository target) =>
+        new(
+            ErrorKind.Invalid,
+            "copy.same-vault",
+            $"{target.Backend.Location} is another name of {source.Backend.Location}, so it is no second copy.",
+            "Name two different vaults. Nothing was copied."
+        );
+
     public static string Describe(CopyOutcome outcome) =>
         outcome.WasThere
             ? $"{outcome.Source.ShortId} was already copied as {outcome.Copy.ShortId}."
@@ -90,6 +105,8 @@ internal sealed class SnapshotCopy(
                 $"{target.Backend.Location} is both the source and the target.",
                 "Name two different vaults. Nothing was copied."
             );
+        if (await IsOneVaultAsync(source, target, targetLock, cancellationToken))
+            throw OneVault(source, target);
         if (snapshots.Count == 0)
             report.Warn($"There is no snapshot to copy in {source.Backend.Location}.");
 

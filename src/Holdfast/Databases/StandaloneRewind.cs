@@ -32,6 +32,7 @@ internal static class StandaloneRewind
         Invocation run,
         RoleDatabase database,
         DatabaseRewindRequest request,
+        bool acceptsStatements,
         Option<bool> yes,
         CancellationToken stop
     )
@@ -58,6 +59,8 @@ internal static class StandaloneRewind
         };
         if (request.Timeline is { } timeline)
             options[DatabaseScenario.Timeline] = timeline.ToString(CultureInfo.InvariantCulture);
+        if (acceptsStatements)
+            options[DatabaseScenario.AcceptStatements.Name] = "true";
         var command = new ScenarioCommand(DisasterScenarios.Require(DatabaseScenario.Name), yes);
         return command.RunAsync(run, log.Options.Vault, options, stop);
     }

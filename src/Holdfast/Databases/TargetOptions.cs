@@ -41,6 +41,11 @@ internal sealed class TargetOptions
         "--server-option", "An option of the MariaDB or MySQL server that replays the log, or timezone=ZONE.",
         "NAME=VALUE");
 
+    private readonly Option<bool> _acceptStatements = new("--accept-statements")
+    {
+        Description = "Replay MariaDB's or MySQL's log although statements changed rows, whose result can differ.",
+    };
+
     /// <summary>Gets whether the command can replay a binary log.</summary>
     public bool HasReplay { get; init; }
 
@@ -57,12 +62,13 @@ internal sealed class TargetOptions
         command.Add(_until);
         command.Add(_id);
         if (HasReplay) Array.ForEach<Option>([_skipGtids, _skipTables, _serverOptions], command.Add);
+        if (HasReplay) command.Add(_acceptStatements);
         return command;
     }
 
     public Verb AddPointTo(Verb command)
     {
-        Array.ForEach<Option>([_time, _place, _transaction, _timeline], command.Add);
+        Array.ForEach<Option>([_time, _place, _transaction, _timeline, _acceptStatements], command.Add);
         return command;
     }
 
@@ -104,7 +110,9 @@ internal sealed class TargetOptions
         new(name, run.Get(_id), run.Get(_time), run.Get(_place), run.Get(_transaction), run.Get(_immediate), run.Get(_timeline), Base(run),
             UntilSnapshot: Until(run), Gtid: run.Get(_gtid),
             SkipGtids: Given(run, _skipGtids), SkipTables: Given(run, _skipTables),
-            ServerOptions: Given(run, _serverOptions));
+            ServerOptions: Given(run, _serverOptions)) { AcceptStatements = AcceptsStatements(run) };
+
+    public bool AcceptsStatements(Invocation run) => run.Has(_acceptStatements) && run.Get(_acceptStatements);
 
     private static string[]? Given(Invocation run, Option<string[]> option) => run.Has(option) ? run.Get(option) : null;
 }

@@ -56,7 +56,7 @@ public sealed class ContainerDatabaseTests
             chown -R 204242:204242 volume
             map=(--uidmap 0:200000:65536 --gidmap 0:200000:65536)
             printf '[mysqld]\ndatadir=/volume/data\nsocket=/tmp/socket\ninnodb-log-file-size=8M\n' >root/etc/my.cnf
-            serve='exec mariadbd --log-bin=binlog --sync-binlog=1'
+            serve='exec mariadbd --log-bin=binlog --binlog-format=ROW --sync-binlog=1'
             sql() { pod exec shop mariadb -S /tmp/socket -uroot -psesame -Ne "$1"; }
             start "mariadb-install-db --force --auth-root-authentication-method=normal; $serve" "${map[@]}"
             eventually pod exec shop mariadb -S /tmp/socket -uroot -e "set password = password('sesame')"

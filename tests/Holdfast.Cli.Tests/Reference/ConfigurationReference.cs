@@ -163,7 +163,7 @@ internal static class ConfigurationReference
             | `sql-server` | Experimental. A [SQL Server database](sql-server.md) to stage in the directory. | none |
             | `allow-empty` | `on` accepts a source that has become empty, is fully excluded or is only a symlink. | `off` |
             | `file-systems` | Match only volumes with these file systems. | any |
-            | `server` | For a database outside the inventory: `engine`, `data`, `spool`, `user`, `programs`. [MariaDB and MySQL](mariadb-and-mysql.md#settings) also take `socket`, `binary-log`, `option-file`, `password-secret` and `clone-directory`. | none |
+            | `server` | For a database outside the inventory: `engine`, `data`, `spool`, `user`, `programs`. [MariaDB and MySQL](mariadb-and-mysql.md#settings) also take `socket`, `binary-log`, `option-file`, `password-secret`, `clone-directory` and `accept-statements`. | none |
 
             ### Copy
 
@@ -202,7 +202,7 @@ internal static class ConfigurationReference
 
             {Header}
             | `check` | Schedule of vault checks, or `off`. | daily |
-            | `read` | Data that a check reads: `10%`, `50G`, `1/7` or `none`. | all in 30 days; `none` on S3, rclone |
+            | `read` | Data that a check reads: `10%`, `50G`, `1/7` or `none`. | all in 30 days; `95M` on S3, rclone |
             | `verify` (or `proof`) | Schedule of test restores. | never |
             | `scratch` | Directory for test restores. | required with `verify` |
             | `sample` | Amount to restore, such as `500M`. | everything |

@@ -23,7 +23,7 @@ public sealed class MariaDbFailoverTests(MariaDbFailoverTests.Nodes lab) : IClas
                 depends-on: [disk]
                 user: nobody
                 command: [/usr/sbin/mariadbd, --no-defaults, --datadir={{Data}}, --socket={{Data}}/mariadb.sock,
-                  --skip-networking, --innodb-log-file-size=8M, --log-bin=binlog, --sync-binlog=1]
+                  --skip-networking, --innodb-log-file-size=8M, --log-bin=binlog, --binlog-format=ROW, --sync-binlog=1]
         """;
 
     private const string Policy = $$"""

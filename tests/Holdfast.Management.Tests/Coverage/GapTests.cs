@@ -34,6 +34,22 @@ public sealed class GapTests
     }
 
     [Fact]
+    public void Dropped_data_is_a_gap_that_names_its_last_snapshot()
+    {
+        _world.Job("nightly", "shop", Far, "run=backup", "paths=/srv/shop");
+        var last = _world.Snapshot(host: "nightly", hoursAgo: 3);
+        var dropout = new Model.Points.Dropout("/srv/shop/films", IsMount: false, Now.AddHours(-3), "4f2a9c1e");
+        _world.Snapshot(new() { Dropouts = [dropout] }, host: "nightly", hoursAgo: 2);
+
+        var gap = Assert.Single(_world[Disk].Gaps, gap => gap.Kind == DataDropped);
+        Assert.Contains("/srv/shop/films is now skipped", gap.Reason);
+        Assert.Contains($"accept-change far {last[..8]}", gap.Command);
+
+        _world.Snapshot(host: "nightly", hoursAgo: 1);
+        Assert.DoesNotContain(DataDropped, _world.GapsOf(Disk));
+    }
+
+    [Fact]
     public void A_file_that_kept_changing_is_named_until_a_backup_has_read_it_consistently()
     {
         _world.Snapshot(new() { Machine = true, ChangedFiles = ["/var/queue.dat"] }, ["/"], hoursAgo: 4);

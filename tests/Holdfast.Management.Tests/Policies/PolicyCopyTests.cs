@@ -1,5 +1,6 @@
 using Holdfast.Contracts.Policies;
 using Holdfast.Management.Policies;
+using Holdfast.Model.Items;
 using static Holdfast.Configuration.ResourceProperties;
 
 namespace Holdfast.Management.Tests.Policies;
@@ -24,6 +25,25 @@ public sealed class PolicyCopyTests
         );
         var claim = Assert.Single(RetentionClaims.Of(jobs.Select(job => job.Role), place => place == Cloud.Location));
         Assert.Equal((backup.Name, "12"), (claim.Host, Assert.Single(claim.Keep).Value));
+    }
+
+    [Fact]
+    public void A_copy_adopts_what_the_first_vault_has_adopted_but_an_existing_one_waits_for_a_person()
+    {
+        var before = Compile("{ vault: cloud }");
+        var adoption = new Adoption("office", "old", DateTimeOffset.UnixEpoch);
+
+        var after = Compile(
+            "{ vault: cloud }",
+            histories: ItemHistories.Empty.Adopt("gold", before.Things[0].Key, adoption)
+        );
+
+        var claims = RetentionClaims.Of(after.Jobs.Select(job => job.Role), place => place == Cloud.Location);
+        Assert.Equal(["old"], Assert.Single(claims).Adopted.Keys);
+        var changes = JobReconciliation.Of(after, [.. before.Jobs.Select(job => job.Role)], canUpdate: true);
+        Assert.Contains(changes.HeldUpdates, job =>
+            job.Name.Value == after.Jobs.Single(one => one.Purpose == "copy").Name
+        );
     }
 
     [Theory]
@@ -87,14 +107,19 @@ public sealed class PolicyCopyTests
 
     private static Policy Read(string yaml) => Assert.Single(PolicyText.Read(yaml, "gold.yaml").Policies);
 
-    private static CompiledPolicy Compile(string copy, string item = "{ directory: /srv/data, node: a }")
+    private static CompiledPolicy Compile(
+        string copy,
+        string item = "{ directory: /srv/data, node: a }",
+        ItemHistories? histories = null
+    )
     {
         PolicyVault[] vaults = [PolicySamples.Office, Cloud];
         var compiled = PolicyCompiler.Compile(
             Read(Yaml(copy, item)),
             vaults,
             PolicySamples.Inventory,
-            PolicySamples.Schema
+            PolicySamples.Schema,
+            histories: histories
         );
         Assert.Empty(compiled.Problems);
         return compiled;

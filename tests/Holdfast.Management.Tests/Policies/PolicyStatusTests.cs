@@ -62,6 +62,16 @@ public sealed class PolicyStatusTests
         Assert.Equal("Not every backup job has run yet.", PolicyStatusRules.Of(Gold, [], [job], []).Reason);
     }
 
+    [Fact]
+    public void A_failed_copy_is_named_beside_a_failed_backup()
+    {
+        var copy = Job("far", JobStatus.Idle, JobState.Failed) with { Kind = "copy" };
+
+        var status = PolicyStatusRules.Of(Gold, [], [Job("a", JobStatus.Idle, JobState.Failed), copy], []);
+
+        Assert.Equal("Job a failed: no room. Job far failed: no room.", status.Reason);
+    }
+
     private static JobInfo Job(string name, JobStatus status, JobState last, long incomplete = 0)
     {
         var figures = new Dictionary<string, long> { [RunFigures.Incomplete] = incomplete };

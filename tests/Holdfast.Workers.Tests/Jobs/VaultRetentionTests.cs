@@ -298,6 +298,16 @@ public sealed class VaultRetentionTests
         Assert.Equal("files-1 files-2", Forgotten(all, OfFiles("gold", "last=1")));
     }
 
+    [Fact]
+    public void A_copy_gets_the_adopted_points_that_its_rules_keep()
+    {
+        Snapshot[] all = [Files(1, "old"), Files(2, "old"), Files(3, "old"), Files(4)];
+        var adopted = new Dictionary<string, DateTimeOffset> { [History.IdOf(all[0].ToPoint())] = all[1].Time };
+        var claim = OfFiles("gold", "last=2") with { Adopted = adopted, PruneJob = "gold" + PolicyJobKeys.PruneSuffix };
+
+        Assert.Equal(["files-2", "files-4"], PlanCopy(claim, all, []).Wanted.Select(snapshot => snapshot.Id));
+    }
+
     private static Snapshot Suspect(int day, int since) =>
         Files(day) with
         {
@@ -313,7 +323,7 @@ public sealed class VaultRetentionTests
             NewBaseBackups = bases,
             Properties = context.Properties.Add("policy", PropertyValue.Of("gold")),
         };
-        return CopyPlan.Of(Copy, context, source, target, context.Due, TimeZoneInfo.Utc);
+        return CopyPlan.Of(Copy with { Host = claim.Host }, context, source, target, context.Due, TimeZoneInfo.Utc);
     }
 
     /// <summary>Runs the prune job of the first claim.</summary>

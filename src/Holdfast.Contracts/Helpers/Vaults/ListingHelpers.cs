@@ -42,6 +42,9 @@ public static class ListingHelpers
     public static HelperCall<ServerAddress, string[]> FindReplayRisks =>
         new("find-replay-risks", ListingHelperJson.Default);
 
+    public static HelperCall<ServerAddress, string[]> FindLogObstacles =>
+        new("find-log-obstacles", ListingHelperJson.Default);
+
     public static HelperCall<SourceQuery, SourceSize> MeasureSource => new("measure-source", ListingHelperJson.Default);
 }
 
@@ -73,7 +76,10 @@ public sealed record LocalAgentRequest(string RunDirectory);
 
 /// <summary>A MariaDB or MySQL server.</summary>
 /// <remarks>It names no program and no option file, because a preview runs without approval.</remarks>
-public sealed record ServerAddress(string Name, string Engine, string Data, string? Socket, string? User);
+public sealed record ServerAddress(string Name, string Engine, string Data, string? Socket, string? User)
+{
+    public string? Spool { get; init; }
+}
 
 /// <param name="FreeBytes">Null if the storage does not report it.</param>
 public sealed record VaultUsage(long SizeBytes, long? FreeBytes, long? TotalBytes = null);

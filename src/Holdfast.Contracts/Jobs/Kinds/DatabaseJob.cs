@@ -22,6 +22,8 @@ public sealed record DatabaseJob(
     public const string OptionFileKey = "option-file";
 
     public const string CloneDirectoryKey = "clone-directory";
+    public const string AcceptStatementsKey = "accept-statements";
+    public const int AcceptStatementsFormat = 6;
 
     /// <summary>The figure of a WAL run with the timeline of the last segment in the vault.</summary>
     public const string TimelineFigure = "walTimeline";
@@ -29,7 +31,7 @@ public sealed record DatabaseJob(
     /// <summary>The figure of a WAL run with the last 16 hexadecimal digits of that segment's name.</summary>
     public const string SegmentFigure = "walSegment";
 
-    /// <summary>The figure of a base backup that completed while the server could not archive its WAL.</summary>
+    /// <summary>The figure of a backup that completed while the server could not archive its WAL.</summary>
     public const string ArchiveFailingFigure = "archiveFailing";
 
     /// <summary>The number of settings and kinds of table with which a replay from a base backup is unsafe.</summary>
@@ -40,6 +42,9 @@ public sealed record DatabaseJob(
     /// Unix milliseconds. A run without it has stored every commit from before its start.
     /// </summary>
     public const string SecuredUntilFigure = "walSecuredUntil";
+
+    /// <summary>The figure of a log run whose server logs statements, which nobody has accepted.</summary>
+    public const string StatementsFigure = "logsStatements";
 
     /// <summary>The number of gaps in the WAL between base backups. A run without any omits it.</summary>
     public const string ClosedGapsFigure = "walGaps";
@@ -82,6 +87,7 @@ public sealed record DatabaseJob(
                     CloneDirectoryKey,
                     "Where MySQL writes its temporary clone. The default is secure_file_priv, or else /var/tmp."
                 ),
+                SharedKeys.AcceptStatements,
                 SharedKeys.Programs,
                 .. BackupSettings.Properties,
             ],
@@ -94,6 +100,8 @@ public sealed record DatabaseJob(
     public string? OptionFile { get; init; }
 
     public string? CloneDirectory { get; init; }
+
+    public bool AcceptsStatements { get; init; }
 
     /// <summary>Gets whether <see cref="Directory"/> is a spool.</summary>
     public bool ReadsSpool { get; private init; }
@@ -141,7 +149,7 @@ public sealed record DatabaseJob(
         var engine = EngineCapabilities.Find(reader.Has(RoleKey) ? null : reader.Text("engine"))
             ?? EngineCapabilities.Default;
         if (!engine.UsesBinaryLog)
-            reader.RefuseAny($"does not apply to {engine.Title}.", OptionFileKey);
+            reader.RefuseAny($"does not apply to {engine.Title}.", OptionFileKey, AcceptStatementsKey);
         if (!engine.UsesClone)
             reader.RefuseAny($"does not apply to {engine.Title}.", CloneDirectoryKey);
         if (reader.Text(RoleKey) is { } role)
@@ -178,6 +186,7 @@ public sealed record DatabaseJob(
         {
             OptionFile = reader.Path(OptionFileKey),
             CloneDirectory = reader.Path(CloneDirectoryKey),
+            AcceptsStatements = reader.Switch(AcceptStatementsKey),
             ReadsSpool = readsSpool,
         };
     }

@@ -77,6 +77,7 @@ public sealed record RestoreJob(
                 Phrases("skip-gtids", "MariaDB or MySQL transactions to skip, each as a GTID or as FILE:OFFSET."),
                 Phrases("skip-tables", "MariaDB or MySQL tables whose changes are skipped, each as DATABASE.TABLE."),
                 Phrases("server-options", "Further options of the server that replays a binary log, as NAME=VALUE."),
+                SharedKeys.AcceptStatements,
                 Text("immediate", "Recover only to the end of the base backup: on or off (the default)."),
                 Text("timeline", "The timeline to follow. Required when timelines have diverged."),
                 Text("base", "The base backup to start from. The default is the newest before the target."),
@@ -149,6 +150,7 @@ public sealed record RestoreJob(
                 .Add("skip-gtids", database.SkipGtids)
                 .Add("skip-tables", database.SkipTables)
                 .Add("server-options", database.ServerOptions)
+                .Add(DatabaseJob.AcceptStatementsKey, database.AcceptStatements)
                 .Add("immediate", database.Immediate)
                 .Add("timeline", database.Timeline?.ToString(CultureInfo.InvariantCulture))
                 .Add("base", database.Base)
@@ -189,6 +191,7 @@ public sealed record RestoreJob(
             [
                 .. RecoveryTargets,
                 .. ReplayKeys,
+                DatabaseJob.AcceptStatementsKey,
                 "database-id",
                 "timeline",
                 "base",
@@ -252,7 +255,10 @@ public sealed record RestoreJob(
             ListOrNull("skip-gtids"),
             ListOrNull("skip-tables"),
             ListOrNull("server-options")
-        );
+        )
+        {
+            AcceptStatements = reader.Switch(DatabaseJob.AcceptStatementsKey),
+        };
 
         IReadOnlyList<string>? ListOrNull(string key) => reader.Has(key) ? reader.List(key) : null;
     }

@@ -1,5 +1,6 @@
 using Holdfast.Contracts.Databases;
 using Holdfast.Contracts.Helpers.Vaults;
+using Holdfast.Contracts.Jobs;
 using Holdfast.Contracts.Policies;
 using Holdfast.Management.Coverage;
 using Holdfast.Management.Repository.Rows;
@@ -77,7 +78,9 @@ internal sealed class DatabaseKind : ItemKind
     }
 
     internal override IEnumerable<(string Key, int Format)> FindNewKeys(PolicyThing item) =>
-        NeedsBinaryLogFormat(DatabaseServerRules.FindNewKey(item.Server));
+        item.Server?.AcceptStatements == true
+            ? [(DatabaseJob.AcceptStatementsKey, DatabaseJob.AcceptStatementsFormat)]
+            : NeedsBinaryLogFormat(DatabaseServerRules.FindNewKey(item.Server));
 
     internal override IEnumerable<(string Key, int Format)> FindNewKeys(PolicyFleetItem item) =>
         NeedsBinaryLogFormat(DatabaseServerRules.FindNewEngine(item.Engine));

@@ -72,6 +72,10 @@ public sealed record CatalogFacts
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Model.Points.Suspicion? Suspicion { get; init; }
 
+    /// <inheritdoc cref="SnapshotLine.Dropouts"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<Model.Points.Dropout>? Dropouts { get; init; }
+
     /// <summary>Returns null for a line from an earlier release, which does not report them.</summary>
     public static CatalogFacts? Of(SnapshotLine line) =>
         line.Consistency is null
@@ -97,6 +101,7 @@ public sealed record CatalogFacts
                 FileSystems = line.FileSystems,
                 ChangedFiles = line.ChangedFiles,
                 Suspicion = line.Suspicion,
+                Dropouts = line.Dropouts,
             };
 
     /// <summary>Returns null for no value, and for one of another version. The next listing replaces that.</summary>

@@ -29,6 +29,7 @@ internal sealed class BaseBackup(BinlogEngine engine, LiveServer server) : IOnli
             new("owner", new AccountNames().User(owner.User)),
             new("owner-ids", $"{owner.User}:{owner.Group}"),
             .. ServerIdentity.FactsOf(server.Data),
+            .. StatementFormat.FactsOf(engine.Options),
             .. await SourceSettings.ReadAsync(engine, server, cancellationToken),
         ];
         if (server.Client.Site.Container is { } container)

@@ -17,6 +17,7 @@ internal sealed class BinlogBackup(
     private readonly DatabaseOptions _options = engine.Options;
     private readonly LogChain _chain = new(vault, engine.Name, engine.Options.Name, engine.Options.Time);
     private readonly LogFileWriter _writer = new(vault, engine.Options.Time);
+    private string? _statementProblem;
 
     /// <exception cref="HoldfastException">
     /// <c>database.binary-log-off</c>, <c>database.log-*</c>, or an error of <see cref="LiveServer.ConnectAsync"/>.
@@ -33,6 +34,12 @@ internal sealed class BinlogBackup(
         var server = await TryConnectAsync(data, recorded, token);
         if (server?.LogProblem is { } problem)
             throw await RecordLogOffAsync(known, problem, token);
+        if (
+            server is not null
+            && !_options.AcceptsStatements
+            && StatementFormat.FindProblem(server["binlog_format"]) is { } clause
+        )
+            _statementProblem = $"'{name}' {clause}";
         if (known.Bases.Count == 0)
             return await EndIdleAsync($"'{name}' has no base backup yet, so its binary log was not saved.", token);
 
@@ -77,7 +84,9 @@ internal sealed class BinlogBackup(
             Gap = new BinlogChain(_chain.Entries).FindOpenGap(),
             ClosedGaps = ClosedLogGap.FindAll(_chain.Entries),
         };
-        return new LogBackupResult(stored, stored.ClosedGaps, warning).With(_chain);
+        return new LogBackupResult(stored, stored.ClosedGaps, warning) { StatementProblem = _statementProblem }.With(
+            _chain
+        );
     }
 
     private static void RequireSameServer(BinlogChain known, string data)
@@ -192,7 +201,10 @@ internal sealed class BinlogBackup(
     private async Task<LogBackupResult> EndIdleAsync(string? warning, CancellationToken token)
     {
         await _chain.EndIdleAsync(token);
-        return new LogBackupResult(null, ClosedLogGap.FindAll(_chain.Entries), warning).With(_chain);
+        return new LogBackupResult(null, ClosedLogGap.FindAll(_chain.Entries), warning)
+        {
+            StatementProblem = _statementProblem,
+        }.With(_chain);
     }
 
     private Task<DatabaseSnapshot> AppendAsync(
@@ -204,7 +216,7 @@ internal sealed class BinlogBackup(
         var facts = _chain.Entries[^1].Facts with
         {
             Type = DatabaseBackupType.Log,
-            Details = [BinlogFacts.Version, .. details],
+            Details = [BinlogFacts.Version, .. details, .. StatementFormat.FactsOf(_options)],
         };
         var (result, now) = (new BackupResult(root, _writer.Counts, IsComplete: true), _options.Time.GetLocalNow());
         return _chain.AppendAsync(

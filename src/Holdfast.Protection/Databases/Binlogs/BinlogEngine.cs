@@ -55,6 +55,10 @@ public abstract class BinlogEngine : IDatabaseEngine
         CancellationToken cancellationToken
     ) => await RestoredServer.StartAsync(this, restored, replay: null, cancellationToken);
 
+    /// <inheritdoc cref="StatementFormat.FindProblem"/>
+    public async Task<string?> FindFormatProblemAsync(CancellationToken token) =>
+        StatementFormat.FindProblem((await LiveServer.ConnectAsync(this, token))["binlog_format"]);
+
     /// <summary>Describes the settings and tables of the running server with which a replay can be inexact.</summary>
     public async Task<List<string>> FindReplayRisksAsync(CancellationToken token) =>
         await ReplayRisks.FindAsync(await LiveServer.ConnectAsync(this, token), token);

@@ -27,10 +27,14 @@ internal sealed class BinlogReplay(
         ];
 
     /// <returns>The last transaction that was applied, or null.</returns>
-    /// <exception cref="HoldfastException"><c>database.replay-failed</c>, <c>database.skip-invalid</c></exception>
+    /// <exception cref="HoldfastException">
+    /// <c>database.replay-failed</c>, <c>database.skip-invalid</c>, <c>database.statements-logged</c>.
+    /// </exception>
     public async Task<StagedTransaction?> RunAsync(bool isCopy, List<string> warnings, CancellationToken token)
     {
         selection.RequireSkipsAfter(start);
+        if (!selection.AcceptsStatements && selection.LastStatement is { } statement && IsAfterBase(statement))
+            throw StatementFormat.Refusal(client.Name, statement);
         var events = selection.EventChanges.Count == 0 ? [] : await ScheduledEvent.ListAsync(client, token);
         await _applier.BeginAsync(token);
         var runs = selection.Runs.FindAll(run => IsAfterBase(run.Last));

@@ -15,7 +15,10 @@ internal sealed class BinlogRestore(BinlogEngine engine, DatabaseRestoreRequest 
 
     public async Task<RestoredDatabase> RunAsync(CancellationToken token)
     {
-        var selection = new ReplaySelection(_options);
+        var selection = new ReplaySelection(_options)
+        {
+            AcceptsStatements = _options.AcceptsStatements || StatementFormat.IsAccepted(request.Chain),
+        };
         var plan = await PlanAsync(token);
         SourceSettings.Validate(plan.Base.Facts, _options, hasLog: plan.Path.Count > 0);
         RestoreFiles.RequireEmpty(_folder);

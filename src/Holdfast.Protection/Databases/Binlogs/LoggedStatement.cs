@@ -47,6 +47,23 @@ internal sealed partial class LoggedStatement
         return [.. tables.Distinct()];
     }
 
+    /// <summary>Whether a replay would compute rows again. A schema change does not, unless it has a query.</summary>
+    public static bool ComputesRows(string text)
+    {
+        if (text is "BEGIN" or "COMMIT")
+            return false;
+        var statement = new LoggedStatement("", text);
+        if (statement.TakeVerb() is { } verb)
+            return verb == "CREATE" && statement.Take("TABLE") && statement.SkipPast("SELECT", "TABLE");
+        if (!statement.Take("DELETE"))
+            return statement.Take("INSERT", "REPLACE", "UPDATE", "LOAD", "SELECT", "DO", "CALL", "WITH");
+
+        // In any format, a server logs that a restart has emptied a MEMORY table.
+        statement.SkipAll(Modifiers);
+        statement.TakeName();
+        return statement.Next != "";
+    }
+
     /// <summary>Null unless the statement changes a scheduled event or drops a database.</summary>
     public static EventChange? EventChangeOf(string schema, string text)
     {

@@ -16,6 +16,8 @@ internal sealed class ReplaySelection
         Tables = options.SkipTables.Distinct().ToDictionary(RequireTable, _ => default(StagedTransaction));
     }
 
+    public bool AcceptsStatements { get; init; }
+
     /// <summary>Gets the runs of consecutive transactions to apply.</summary>
     public List<(BinlogPosition From, StagedTransaction Last)> Runs { get; } = [];
 
@@ -28,6 +30,9 @@ internal sealed class ReplaySelection
 
     /// <summary>Gets the last transaction of each origin that the source had received as a replica.</summary>
     public Dictionary<string, StagedTransaction> Replicated { get; } = [];
+
+    /// <summary>Gets the last transaction to apply whose rows are logged as a statement.</summary>
+    public StagedTransaction? LastStatement { get; private set; }
 
     /// <summary>Gets whether a transaction after the target was met.</summary>
     public bool IsComplete { get; private set; }
@@ -118,6 +123,10 @@ internal sealed class ReplaySelection
         else
             Runs.Add((transaction.Start, transaction));
         _isInRun = true;
+        var isSkipped =
+            transaction.Statements.Count > 0 && transaction.Statements.All(one => one.All(Tables.ContainsKey));
+        if (transaction.ComputesRows && !isSkipped)
+            LastStatement = transaction;
         if (transaction.EventChange is not null)
             EventChanges.Add(transaction);
         foreach (var table in transaction.Tables.Where(Tables.ContainsKey))

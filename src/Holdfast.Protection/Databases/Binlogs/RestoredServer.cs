@@ -20,6 +20,12 @@ internal sealed class RestoredServer(BinlogEngine engine, TemporaryServer server
         union all select name from mysql.func
         """;
 
+    // The dump programs write only the definition of such a table.
+    private const string WithoutOwnRows = $"""
+        select table_name, engine from information_schema.tables
+        where engine in ('MRG_MyISAM', {ReplayRisks.RemoteEngines}) and table_schema =
+        """;
+
     private const string Versioning = """
         select table_name, exists (
             select 1 from information_schema.columns c
@@ -160,6 +166,14 @@ internal sealed class RestoredServer(BinlogEngine engine, TemporaryServer server
                 "database.format-unsupported",
                 "MariaDB and MySQL dumps are always SQL text.",
                 "Omit --custom."
+            );
+        var rowless = await client.QueryAsync(WithoutOwnRows + SqlClient.Literal(request.Database), cancellationToken);
+        if (rowless.FirstOrDefault(row => request.Tables.Contains(row[0])) is [var table, var kind])
+            throw new HoldfastException(
+                ErrorKind.Conflict,
+                "database.dump-failed",
+                $"The dump would lack the rows of {table}, because a {kind} table keeps them in other tables.",
+                "Dump those tables, or the whole database."
             );
         var versioning = await client.QueryAsync(Versioning + SqlClient.Literal(request.Database), cancellationToken);
         var clocks = versioning.Where(row => request.Tables.Count == 0 || request.Tables.Contains(row[0])).ToList();

@@ -10,6 +10,7 @@ internal static partial class SourceSettings
     private const string ReplicaFact = "is-replica";
     private const string Prefix = "setting-";
     private const string PluginFact = "plugin";
+    private const string BuiltInFact = "built-in-plugin";
     private const string DirectoryFact = "outside-directory";
 
     // It is empty if the zone was not identified, and missing in the backups of releases that recorded none of this.
@@ -23,6 +24,13 @@ internal static partial class SourceSettings
         select distinct plugin_library from information_schema.plugins
         where plugin_library is not null and plugin_status = 'ACTIVE'
         and plugin_type in ('STORAGE ENGINE', 'FTPARSER', 'DATA TYPE', 'FUNCTION', 'AUTHENTICATION', 'DAEMON')
+        """;
+
+    // MySQL has these built in, but starts without them.
+    private const string BuiltInPlugins = """
+        select plugin_name from information_schema.plugins
+        where plugin_library is null and plugin_status = 'ACTIVE' and load_option = 'ON'
+        and plugin_name in ('mysql_native_password', 'FEDERATED')
         """;
 
     // These change the result of a statement, and are not logged with it. Each server has only some of them.
@@ -76,6 +84,7 @@ internal static partial class SourceSettings
     {
         var zone = await ServerTimeZone.IdentifyAsync(server.Client, engine.Options.Time.GetUtcNow(), token);
         var plugins = await server.Client.QueryAsync(Plugins, token);
+        var builtIn = await server.Client.QueryAsync(BuiltInPlugins, token);
         var isReplica = await engine.LosesReplicationAsync(server.Client, token);
         return
         [
@@ -85,6 +94,7 @@ internal static partial class SourceSettings
             select KeyValuePair.Create(Prefix + name, server[name]),
             new(ZoneFact, zone ?? ""),
             .. plugins.Select(row => KeyValuePair.Create(PluginFact, row[0])),
+            .. builtIn.Select(row => KeyValuePair.Create(BuiltInFact, row[0])),
             .. from name in Directories
             where server[name] != ""
             let path = Path.GetFullPath(server[name], server["datadir"])
@@ -158,6 +168,9 @@ internal static partial class SourceSettings
             .. from library in backup.AllDetails(PluginFact)
             where PlainValue().IsMatch(library)
             select "plugin_load_add=" + library,
+            .. from plugin in backup.AllDetails(BuiltInFact)
+            where plugin is "mysql_native_password" or "FEDERATED"
+            select $"loose-{plugin.ToLowerInvariant()}=ON",
             .. options.ServerOptions.Where(option => !IsZone(option)),
         ];
 

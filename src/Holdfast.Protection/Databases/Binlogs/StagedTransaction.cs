@@ -22,6 +22,9 @@ internal sealed record StagedTransaction(string File, BinlogTransaction Logged)
     /// <summary>Gets whether the source had received it from another server.</summary>
     public bool IsReplicated { get; init; }
 
+    /// <inheritdoc cref="LoggedStatement.ComputesRows"/>
+    public bool ComputesRows { get; init; }
+
     public EventChange? EventChange { get; init; }
 
     public override string ToString() =>

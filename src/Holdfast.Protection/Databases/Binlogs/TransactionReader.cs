@@ -7,6 +7,7 @@ internal sealed class TransactionReader(string file, bool findsTables, Action<St
     private readonly List<string> _tables = [];
     private readonly List<List<string>> _statements = [];
     private EventChange? _change;
+    private bool _computesRows;
     private BinlogScanner? _scanner;
     private long _end;
 
@@ -22,6 +23,7 @@ internal sealed class TransactionReader(string file, bool findsTables, Action<St
     private void OnStatement(string schema, string text)
     {
         _change ??= LoggedStatement.EventChangeOf(schema, text);
+        _computesRows = _computesRows || LoggedStatement.ComputesRows(text);
         if (!findsTables || LoggedStatement.TablesOf(schema, text) is not [_, ..] tables)
             return;
         tables.ForEach(Add);
@@ -45,12 +47,13 @@ internal sealed class TransactionReader(string file, bool findsTables, Action<St
                     Tables = [.. _tables],
                     Statements = [.. _statements],
                     IsReplicated = isReplicated,
+                    ComputesRows = _computesRows,
                     EventChange = _change is null ? null : _change with { IsReplicated = isReplicated },
                 }
             );
         _end = Math.Max(_end, transaction.End);
         _tables.Clear();
         _statements.Clear();
-        _change = null;
+        (_change, _computesRows) = (null, false);
     }
 }

@@ -31,7 +31,12 @@ public sealed class MySqlEngine(DatabaseOptions options) : BinlogEngine(options)
 
     // This GTID mode replays transactions both with and without a GTID.
     internal override string[] TemporaryOptions =>
-        ["--gtid-mode=OFF_PERMISSIVE", "--enforce-gtid-consistency=OFF", "--plugin-load-add=" + MySqlClone.Library];
+        [
+            "--gtid-mode=OFF_PERMISSIVE",
+            "--enforce-gtid-consistency=OFF",
+            "--plugin-load-add=" + MySqlClone.Library,
+            "--loose-mysql-native-password=ON",
+        ];
 
     // Otherwise the dump could not be loaded into a server that has executed any of its GTIDs.
     internal override string[] DumpOptions => ["--set-gtid-purged=OFF"];

@@ -46,6 +46,16 @@ public static class ArchiveHealth
         return status.Exists ? status.EnumerateFiles("*.ready") : [];
     }
 
+    /// <summary>Whether the current database's snapshots reach a segment. Gaps before it are found elsewhere.</summary>
+    internal static bool IsStored(WalSegment segment, List<DatabaseSnapshot> chain) =>
+        chain.Exists(entry =>
+            entry.Facts.Id == chain[^1].Facts.Id
+            && (entry.IsBase ? [WalRange.Of(PostgresBase.Of(entry).OwnSegments.Last())] : WalRange.In(entry)).Exists(
+                range =>
+                    range.Last >= segment.Number && (range.Timeline >= segment.Timeline || range.Last == segment.Number)
+            )
+        );
+
     internal static string Failing(string cause) =>
         $"WAL archiving is failing: {cause}. New commits cannot be restored until it is fixed.";
 

@@ -25,6 +25,22 @@ internal sealed partial record ArchiverStatus(bool IsOn, string Command, long Ar
         return new(row[0].GetBoolean(), row[1].GetString()!, row[2].GetInt64(), row[3].GetInt64(), row[4].GetBoolean());
     }
 
+    /// <summary>Returns the settings that a server needs to archive into a spool; null if it seems to do so.</summary>
+    /// <param name="named">Where <see cref="Spool"/> is on this machine.</param>
+    public string? FindObstacle(string spool, string? named)
+    {
+        // A script of the user's own names the spool elsewhere, so what has arrived counts too.
+        var archives = named is not null
+            ? RealPath.Of(named) == RealPath.Of(spool)
+            : Command.Contains(spool, StringComparison.Ordinal)
+                || (Directory.Exists(spool) && new WalSpool(spool).List().Count > 0);
+        return IsOn && archives
+            ? null
+            : $"does not archive its WAL into {spool}. Set archive_mode = on and archive_command = "
+                + $"'{Path.Join(AppContext.BaseDirectory, "holdfast-leash")} archive --spool {spool} \"%p\"', "
+                + "and restart it.";
+    }
+
     /// <summary>Waits for the archiver's next result after this status, which was read before a WAL switch.</summary>
     /// <returns>Why archiving fails; null if it works or is turned off.</returns>
     public async Task<string?> FindProblemAsync(

@@ -33,7 +33,7 @@ internal sealed class PostgresDump(string name, string programs, FileOwner owner
         );
     }
 
-    /// <summary>By itself, pg_dump writes a partitioned table without its partitions, and so without rows.</summary>
+    /// <summary>By itself, pg_dump writes a table without the rows of its partitions and child tables.</summary>
     private async Task<List<string>> PartitionsAsync(
         DatabaseDumpRequest request,
         string[] connection,
@@ -47,12 +47,12 @@ internal sealed class PostgresDump(string name, string programs, FileOwner owner
             var (exit, output, error) = await DatabaseProgram.TryAsync(
                 owner,
                 Path.Combine(programs, "psql"),
-                [.. connection, "-XqAtz0", "-v", "pattern=" + pattern, "-c", @"\dt :pattern"],
+                [.. connection, "-XqAtz0", "-v", "pattern=" + pattern, "-c", @"\dtE :pattern"],
                 cancellationToken
             );
             if (exit != 0)
                 throw new HoldfastException(ErrorKind.Conflict, FailureCode, DatabaseProgram.LastLines(error));
-            foreach (var row in output.Split('\0').Chunk(4).Where(row => row is [_, _, "partitioned table", _]))
+            foreach (var row in output.Split('\0').Chunk(4).Where(row => row.Length == 4))
             {
                 await using var session = await PsqlSession.OpenAsync(
                     name,
@@ -64,14 +64,34 @@ internal sealed class PostgresDump(string name, string programs, FileOwner owner
                     cancellationToken
                 );
                 var table = $"format('%I.%I', {PsqlSession.Literal(row[0])}, {PsqlSession.Literal(row[1])})";
-                var names = await session.AskJsonAsync(
-                    $"select json_agg(relid::text) from pg_partition_tree({table}::regclass)",
-                    cancellationToken
-                );
-                partitions.AddRange(names.EnumerateArray().Select(each => each.GetString()!));
+                foreach (
+                    var member in (await session.AskJsonAsync(FamilyOf(table), cancellationToken)).EnumerateArray()
+                )
+                {
+                    var (found, isOmitted) = (member[0].GetString()!, member[1].GetBoolean());
+                    partitions.Add(isOmitted ? throw WithoutRows(found) : found);
+                }
             }
         }
 
         return partitions;
     }
+
+    // The second value says whether pg_dump omits rows: of a foreign table, and of one that an extension owns.
+    private static string FamilyOf(string table) =>
+        $"""
+            with recursive family(id) as (
+              select {table}::regclass::oid union select inhrelid from pg_inherits join family on inhparent = id)
+            select json_agg(json_build_array(id::regclass::text, relkind = 'f' or exists (
+              select from pg_depend where (classid, objid, deptype) = ('pg_class'::regclass, id, 'e'))))
+            from family join pg_class on pg_class.oid = id
+            """;
+
+    private static HoldfastException WithoutRows(string table) =>
+        new(
+            ErrorKind.Conflict,
+            FailureCode,
+            $"The dump would lack rows of {table}, which is a foreign table or belongs to an extension.",
+            "Dump the whole database, or use 'holdfast database restore' and copy the rows from that server."
+        );
 }

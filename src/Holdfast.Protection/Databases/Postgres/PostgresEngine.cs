@@ -78,6 +78,14 @@ public sealed class PostgresEngine(PostgresOptions options) : IDatabaseEngine
 
     private string DataFolder => Options.DataFolder ?? throw new HoldfastException(ErrorKind.Invalid, "database.folder-missing", $"The data directory of '{Options.Name}' is not set.", "Set it with --data.");
 
+    /// <inheritdoc cref="ArchiverStatus.FindObstacle"/>
+    public async Task<string?> FindArchiveObstacleAsync(string spool, CancellationToken cancellationToken)
+    {
+        await using var session = await OpenAsync(cancellationToken);
+        var archiver = await ArchiverStatus.QueryAsync(session, cancellationToken);
+        return archiver.FindObstacle(spool, archiver.Spool is { } named ? session.Site.TryHostPath(named) : null);
+    }
+
     internal async Task<PsqlSession> OpenAsync(CancellationToken cancellationToken)
     {
         var major = PostgresPrograms.MajorOf(DataFolder);

@@ -47,22 +47,34 @@ public sealed class PostgresLogBackup(
 
     /// <summary>Ends the open segment in a data directory, if that database has a base backup.</summary>
     /// <inheritdoc cref="WalSwitch.RunAsync"/>
-    internal async Task<string?> SwitchAsync(LogChain chain, string? data, CancellationToken cancellationToken)
+    internal async Task<(string? Warning, WalSegment? Archived)> SwitchAsync(
+        LogChain chain,
+        string? data,
+        CancellationToken cancellationToken
+    )
     {
         if (data is null)
-            return null;
+            return chain.Entries.Exists(entry => entry.IsBase)
+                ? (WalSwitch.Warning(chain.Name, "no base backup records its data directory"), null)
+                : default;
         if (ControlHeader.TryRead(data) is not { } control)
         {
-            return WalSwitch.Warning(chain.Name, $"the data directory '{data}' cannot be read")
-                + " If the server is running, back up its WAL on that machine, as root or as the database user.";
+            return (
+                WalSwitch.Warning(chain.Name, $"the data directory '{data}' cannot be read")
+                    + " If the server is running, back up its WAL on that machine, as root or as the database user.",
+                null
+            );
         }
 
         if (chain.Entries.FindLast(entry => entry.IsBase && entry.Facts.Id == control.SystemId) is not { } backup)
         {
             return chain.Entries.Exists(entry => entry.IsBase)
-                ? $"'{data}' now holds another database than the backups of '{chain.Name}', so its commits cannot be "
-                    + "restored. Take a new base backup."
-                : null;
+                ? (
+                    $"'{data}' now holds another database than the backups of '{chain.Name}', so its commits cannot be "
+                        + "restored. Take a new base backup.",
+                    null
+                )
+                : default;
         }
 
         PostgresOptions server = new()
@@ -115,20 +127,32 @@ public sealed class PostgresLogBackup(
     private async Task<LogBackupResult> SaveAsync(string name, WalSpool spool, CancellationToken token)
     {
         var chain = await OpenChainAsync(name, spool.Folder, token);
-        var warning = await SwitchAsync(chain, ArchiveHealth.DataFolderOf(chain.Entries), token);
+        var (warning, archived) = await SwitchAsync(chain, ArchiveHealth.DataFolderOf(chain.Entries), token);
         var names = spool.List();
         if (names.Count == 0)
         {
             var gaps = await chain.CheckAsync(CheckIdle, token);
             await chain.EndIdleAsync(token);
-            return new LogBackupResult(null, gaps, warning).With(chain);
+            return Proven(new(null, gaps, warning));
         }
 
         var stored = await StoreAsync(chain, new(spool, [.. names.Select(spool.PathOf)]), token);
         spool.Remove(names);
         if (FindGap() is not null)
             await chain.ListAsync(token);
-        return new LogBackupResult(stored with { Gap = FindGap() }, stored.ClosedGaps, warning).With(chain);
+        return Proven(new(stored with { Gap = FindGap() }, stored.ClosedGaps, warning));
+
+        // The server calls a segment archived whenever archive_command succeeds, wherever that has put it.
+        LogBackupResult Proven(LogBackupResult result) =>
+            (
+                archived is not { } segment || ArchiveHealth.IsStored(segment, chain.Entries)
+                    ? result
+                    : result with
+                    {
+                        Warning = ArchiveHealth.Failing($"what the server archives does not arrive in {spool.Folder}"),
+                        IsArchiveFailing = true,
+                    }
+            ).With(chain);
 
         string? FindGap() =>
             WalGaps.FindInVault(chain.Entries.FindAll(entry => entry.Facts.Id == stored.Saved.Facts.Id));

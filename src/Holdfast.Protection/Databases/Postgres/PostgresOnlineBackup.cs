@@ -88,6 +88,7 @@ internal sealed class PostgresOnlineBackup : IOnlineBackup
         ];
         details.AddRange(new MemberDirectory(_folder).ReadPredecessors().Select(id => KeyValuePair.Create(DatabaseCatalog.ReplacesFact, id)));
         if (MemberDirectory.IsMember(_folder)) details.Add(new(MemberDirectory.TimelineFact, facts.Timeline.ToString(CultureInfo.InvariantCulture)));
+        if (_server.Preloaded.Length > 0) details.Add(new(PreloadedLibraries.Fact, _server.Preloaded));
         if (CopyMarker.SourceOf(_folder) is { } original) details.Add(new(CopyMarker.Fact, original));
         if (_session.Site.Container is { } container) details.Add(new(ContainerOrigin.Fact, container.Name));
         if (archiver.Spool is { } named && _session.Site.TryHostPath(named) is { } spool)

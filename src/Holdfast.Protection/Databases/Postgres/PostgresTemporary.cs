@@ -26,6 +26,11 @@ internal sealed class PostgresTemporary : ITemporaryInstance
         var settings = Settings(restored);
         // Without a sandbox, the settings suffice: recovery runs no SQL, and new tablespaces have been checked.
         var sandbox = await ServerSandbox.TryCreateAsync(ServerSandbox.DefaultUnshare, cancellationToken);
+        if (sandbox is not null && PreloadedLibraries.Installed(restored.Base.Facts, programs) is [_, ..] libraries)
+        {
+            // Their background workers would run scheduled jobs on the data.
+            (settings["shared_preload_libraries"], settings["max_worker_processes"]) = (libraries, "0");
+        }
         var server = TemporaryServer.Start("holdfast-pg-", owner, folder =>
         {
             WriteConfiguration(restored.Folder, folder, settings, owner);

@@ -9,7 +9,8 @@ internal sealed record ServerFacts(
     bool IsStandby,
     long SegmentBytes,
     IReadOnlyList<(string Id, string Location)> Tablespaces,
-    IReadOnlyList<string> ConfigFiles
+    IReadOnlyList<string> ConfigFiles,
+    string Preloaded
 )
 {
     private const string Statement = """
@@ -17,6 +18,7 @@ internal sealed record ServerFacts(
           'version', current_setting('server_version_num')::int,
           'start', to_char(pg_postmaster_start_time() at time zone 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.US0"Z"'),
           'standby', pg_is_in_recovery(),
+          'preloaded', current_setting('shared_preload_libraries'),
           'segment', (select setting::bigint from pg_settings where name = 'wal_segment_size'),
           'tablespaces', (select coalesce(json_agg(json_build_array(oid::text, pg_tablespace_location(oid))), '[]')
             from pg_tablespace where pg_tablespace_location(oid) like '/%'),
@@ -38,7 +40,8 @@ internal sealed record ServerFacts(
                     .EnumerateArray()
                     .Select(each => (each[0].GetString()!, each[1].GetString()!)),
             ],
-            [.. answer.GetProperty("files").EnumerateArray().Select(each => Path.GetFullPath(each.GetString()!))]
+            [.. answer.GetProperty("files").EnumerateArray().Select(each => Path.GetFullPath(each.GetString()!))],
+            answer.GetProperty("preloaded").GetString()!
         );
     }
 }

@@ -21,33 +21,39 @@ internal static class WalSwitch
     private static readonly TimeSpan BacklogLimit = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(20);
 
-    /// <returns>A warning if commits may not have reached the spool, or null.</returns>
-    public static async Task<string?> RunAsync(PostgresOptions server, CancellationToken cancellationToken)
+    /// <returns>A warning if commits may not have reached the spool; or else the last segment that must have.</returns>
+    public static async Task<(string? Warning, WalSegment? Archived)> RunAsync(
+        PostgresOptions server,
+        CancellationToken cancellationToken
+    )
     {
         using var timeout = new CancellationTokenSource(Limit, server.Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
         try
         {
-            await SwitchAsync(server, server.DataFolder!, either.Token);
-            return null;
+            return (null, await SwitchAsync(server, server.DataFolder!, either.Token));
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            return Warning(server.Name, $"the server did not archive them in {Limit.TotalSeconds:0} s");
+            return (Warning(server.Name, $"the server did not archive them in {Limit.TotalSeconds:0} s"), null);
         }
         catch (Exception error) when (error is HoldfastException or IOException or UnauthorizedAccessException)
         {
-            return Warning(server.Name, error.Message.TrimEnd('.'));
+            return (Warning(server.Name, error.Message.TrimEnd('.')), null);
         }
     }
 
     public static string Warning(string name, string cause) =>
         $"The latest commits of '{name}' may not be stored yet: {cause}.";
 
-    private static async Task SwitchAsync(PostgresOptions server, string data, CancellationToken cancellationToken)
+    private static async Task<WalSegment?> SwitchAsync(
+        PostgresOptions server,
+        string data,
+        CancellationToken cancellationToken
+    )
     {
         if (CopyMarker.SourceOf(data) == server.Name)
-            return;
+            return null;
 
         // While the archiver fails or is behind, further segments would only fill pg_wal.
         var started = server.Time.GetTimestamp();
@@ -59,8 +65,12 @@ internal static class WalSwitch
             await Task.Delay(Poll, server.Time, cancellationToken);
         }
 
-        if (!HasOpenCommit(data))
-            return;
+        if (FindNewest(data) is not var (newest, header, path))
+            return null;
+        if (File.Exists(StatusOf(data, Path.GetFileName(path), "done")))
+            return newest;
+        if (!MayHaveCommit(path, header))
+            return newest with { Number = newest.Number - 1 };
         RequireRunning(data);
 
         await using var session = await new PostgresEngine(server).OpenAsync(cancellationToken);
@@ -69,6 +79,7 @@ internal static class WalSwitch
             throw new IOException("the server is in recovery, or archive_mode is off");
         while (File.Exists(StatusOf(data, segment, "ready")))
             await Task.Delay(Poll, server.Time, cancellationToken);
+        return WalSegment.TryParse(segment, header.SegmentBytes);
     }
 
     private static void RequireRunning(string data)
@@ -77,7 +88,7 @@ internal static class WalSwitch
             throw new IOException("the server stopped before it archived them");
     }
 
-    private static bool HasOpenCommit(string data)
+    private static (WalSegment Segment, WalHeader Header, string Path)? FindNewest(string data)
     {
         var wal = new WalSpool(Path.Combine(data, "pg_wal"));
         foreach (var name in wal.List().Where(WalSegment.IsName).Reverse())
@@ -85,14 +96,14 @@ internal static class WalSwitch
             // A file that is kept for later use is empty, or has the header of an older segment.
             if (
                 SpoolContents.ReadHeader(wal.PathOf(name)) is not { } header
-                || WalSegment.TryParse(name, header.SegmentBytes)?.Number
-                    != header.Address.SegmentNumber(header.SegmentBytes)
+                || WalSegment.TryParse(name, header.SegmentBytes) is not { } segment
+                || segment.Number != header.Address.SegmentNumber(header.SegmentBytes)
             )
                 continue;
-            return !File.Exists(StatusOf(data, name, "done")) && MayHaveCommit(wal.PathOf(name), header);
+            return (segment, header, wal.PathOf(name));
         }
 
-        return false;
+        return null;
     }
 
     // A switch itself causes a few records, so switching for any record would never end.

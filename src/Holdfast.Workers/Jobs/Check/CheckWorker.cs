@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Jobs;
+using Holdfast.Contracts.Nodes;
 using Holdfast.Vault.Checking;
 using Holdfast.Vault.Healing;
 
@@ -33,7 +34,18 @@ internal sealed class CheckWorker(TimeProvider time) : Worker<CheckJob>(CheckJob
         var healer = new VaultHealer(opened.Repository, time) { Progress = new Stages(talk), Warn = outcome.Warn };
         HealSource[] sources = [.. job.HealFrom.Select(source => SourceOf(source, assignment, talk))];
         var done = await opened.WhileLockedAsync(() => healer.RunAsync(options, sources, opened.Lock, opened.Working));
-        return outcome.Report(done, time.GetElapsedTime(started), job.ReadPeriod is null ? null : begun);
+        var result = outcome.Report(done, time.GetElapsedTime(started), job.ReadPeriod is null ? null : begun);
+        foreach (var other in job.HealFrom.Where(other => VaultPlace.IsSecondName(job.Vault.Location, other.Location)))
+        {
+            if (await opened.IsAlsoAtAsync(other.Location, assignment, time))
+                return result with
+                {
+                    Reason = $"{result.Reason}; it is another name of {other.Location}, and no second copy",
+                    Figures = result.Figures!.Add(VaultJob.AliasFigure, 1),
+                };
+        }
+
+        return result;
     }
 
     private static ReadSubset? SubsetOf(CheckJob job, WorkerAssignment assignment, DateTimeOffset now)

@@ -72,10 +72,12 @@ internal sealed record CopyPlan(List<Snapshot> Wanted, List<Snapshot> Present, L
         List<Snapshot> OfItem(IReadOnlyList<Snapshot> all)
         {
             var vault = new VaultRetention(all, context, now, zone);
+            var counted = vault.PlannerFor(claims).PointsOf(own).Select(point => point.Id).ToHashSet();
             return
             [
                 .. from point in vault.Points
-                where own.Covers(point) || (own.HasLogs && point.Type == PointType.Log && point.Host == job.Host)
+                where
+                    counted.Contains(point.Id) || (own.HasLogs && point.Type == PointType.Log && point.Host == job.Host)
                 select vault[point],
             ];
         }

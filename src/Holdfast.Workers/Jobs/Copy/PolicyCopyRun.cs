@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+using Holdfast.Cluster.Jobs;
 using Holdfast.Contracts.Helpers.Jobs;
 using Holdfast.Contracts.Jobs;
 using Holdfast.Vault.Copying;
@@ -43,6 +45,13 @@ internal sealed class PolicyCopyRun(CopyJob job, WorkerAssignment assignment, Wo
     {
         if (job.Source.Location.TrimEnd('/') == job.Vault.Location.TrimEnd('/'))
             _report.Warn("This vault is also the policy's first vault, so it is no second copy. Add another copy.");
+        else if (await SnapshotCopy.IsOneVaultAsync(source.Repository, target.Repository, target.Lock, source.Working))
+        {
+            var alias = SnapshotCopy.OneVault(source.Repository, target.Repository);
+            var figures = ImmutableSortedDictionary<string, long>.Empty.Add(VaultJob.AliasFigure, 1);
+            var reason = $"{alias.Message} Give the policy another copy. [{alias.Code}]";
+            return (new(Completed: false, reason, ErrorClass.Permanent, Figures: figures), false);
+        }
 
         var token = source.Working;
         var (offered, incomplete) = await SnapshotCopy.ListAsync(source.Repository, _report.Warn, token);

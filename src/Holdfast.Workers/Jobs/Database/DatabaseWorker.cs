@@ -85,12 +85,18 @@ internal sealed class DatabaseWorker(TimeProvider time) : SnapshotWorker<Databas
     private WorkerMessage.Result WalResultOf(DatabaseJob job, LogBackupResult saved, long begun, WorkerTalk talk)
     {
         var ended = ResultOf(job, saved.Stored, begun, talk);
-        if (saved.Warning is { } warning)
+        foreach (var warning in new[] { saved.Warning, saved.StatementProblem }.OfType<string>())
         {
             talk.Log("warning: " + warning);
             if (ended.Completed)
                 ended = ended with { Reason = $"{ended.Reason}. {warning.TrimEnd('.')}" };
         }
+
+        var figures = ended.Figures ?? ImmutableSortedDictionary<string, long>.Empty;
+        if (saved.IsArchiveFailing)
+            ended = ended with { Figures = figures.SetItem(DatabaseJob.ArchiveFailingFigure, 1) };
+        else if (saved.StatementProblem is not null)
+            ended = ended with { Figures = figures.Add(DatabaseJob.StatementsFigure, 1) };
 
         return WithWalFigures(ended, saved, talk);
     }
@@ -212,6 +218,7 @@ internal sealed class DatabaseWorker(TimeProvider time) : SnapshotWorker<Databas
                 Socket = job.Socket,
                 OptionFile = job.OptionFile,
                 CloneDirectory = job.CloneDirectory,
+                AcceptsStatements = job.AcceptsStatements,
                 Programs = job.Programs,
                 Time = time,
             }

@@ -23,7 +23,14 @@ internal static class RewindDatabaseCommand
         async Task RunAsync(Invocation run, CancellationToken stop)
         {
             if (await StandaloneRewind.FindAsync(run, run.Get(name), stop) is { } standalone)
-                await StandaloneRewind.RunAsync(run, standalone, point.ReadRewind(run, run.Get(job)), yes, stop);
+                await StandaloneRewind.RunAsync(
+                    run,
+                    standalone,
+                    point.ReadRewind(run, run.Get(job)),
+                    point.AcceptsStatements(run),
+                    yes,
+                    stop
+                );
             else if (run.IsDryRun)
                 DryRun.Show(run, await PreviewAsync(run, stop));
             else

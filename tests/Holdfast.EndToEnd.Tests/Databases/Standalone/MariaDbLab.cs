@@ -11,7 +11,7 @@ public sealed class MariaDbLab : ShopLab
             cat >/srv/server <<'END'
             [ -e /srv/refused ] && [ -e {Data}/$(cat /srv/refused) ] && exit 1
             exec /usr/sbin/mariadbd {Options} --socket={Data}/mariadb.sock --skip-networking \
-              --log-bin=binlog --sync-binlog=1
+              --log-bin=binlog --binlog-format=ROW --sync-binlog=1
             END
             """;
 

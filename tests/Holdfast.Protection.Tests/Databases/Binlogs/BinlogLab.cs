@@ -19,6 +19,8 @@ internal sealed class BinlogLab(string engine, VaultRepository vault) : IAsyncDi
 
     public bool HasNamespaces { get; set; } = true;
 
+    public bool AcceptsStatements { get; set; }
+
     /// <summary>Gets the warnings of the last restore.</summary>
     public IReadOnlyList<string> Warnings { get; private set; } = [];
 
@@ -26,6 +28,7 @@ internal sealed class BinlogLab(string engine, VaultRepository vault) : IAsyncDi
         new()
         {
             Name = "shop",
+            AcceptsStatements = AcceptsStatements,
             Programs = engine == "mysql" ? MySqlFactAttribute.Programs : null,
             Unshare = HasNamespaces ? ServerSandbox.DefaultUnshare : "false",
         };

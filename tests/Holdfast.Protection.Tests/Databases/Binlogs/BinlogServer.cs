@@ -50,6 +50,7 @@ internal sealed class BinlogServer(string engine, string data) : IDisposable
             "--socket=" + Socket,
             "--skip-networking",
             "--log-bin=binlog",
+            "--binlog-format=ROW",
             "--sync-binlog=1",
             .. options,
         ];

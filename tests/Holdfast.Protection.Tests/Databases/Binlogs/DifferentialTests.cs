@@ -56,6 +56,7 @@ public sealed class DifferentialTests
         var seed = int.Parse(Environment.GetEnvironmentVariable("HOLDFAST_SEED") ?? "1", CultureInfo.InvariantCulture);
         var random = new Random(seed);
         await using var lab = await BinlogLab.CreateAsync(engine);
+        lab.AcceptsStatements = true;
         string[] options =
         [
             .. dialect,

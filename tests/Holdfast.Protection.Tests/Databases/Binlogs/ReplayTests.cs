@@ -84,6 +84,7 @@ public sealed class ReplayTests
     public async Task A_replay_does_not_write_to_a_federated_server()
     {
         await using var lab = await BinlogLab.CreateAsync("mysql");
+        lab.AcceptsStatements = true;
         var (server, other) = (lab.StartShop("--federated", "--binlog-format=statement"), lab.StartShop());
         server.Ask(
             $"create server other foreign data wrapper mysql "
@@ -93,11 +94,11 @@ public sealed class ReplayTests
         Assert.Contains((await lab.BackUpAsync(server)).ReplayRisks, risk => risk.Contains("shop.far"));
         server.Ask($"insert into shop.far values (7, ''); {Insert(1)}");
         await lab.SaveLogAsync(server);
-        var withEngine = RecoveryTarget.Latest with { Replay = new([], [], ["federated"]) };
 
-        Assert.Equal("database.replay-failed", await BinlogLab.CodeOfAsync(lab.RestoreAsync(withEngine)));
+        Assert.Equal("database.replay-failed", await BinlogLab.CodeOfAsync(lab.RestoreAsync(RecoveryTarget.Latest)));
         lab.HasNamespaces = false;
-        Assert.Equal("database.not-isolated", await BinlogLab.CodeOfAsync(lab.RestoreAsync(withEngine)));
+        Assert.Equal("database.not-isolated", await BinlogLab.CodeOfAsync(lab.RestoreAsync(RecoveryTarget.Latest)));
+        lab.HasNamespaces = true;
         var copy = await lab.RestoreAsync(RecoveryTarget.Latest with { Replay = new([], ["shop.far"], []) });
         Assert.Equal(("1", "7"), (copy.Start().Ask(Orders), other.Ask(Orders)));
     }

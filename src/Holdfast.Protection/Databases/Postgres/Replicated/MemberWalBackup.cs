@@ -32,7 +32,7 @@ internal sealed class MemberWalBackup(VaultRepository vault, PostgresLogBackup l
         var history = member.ReadHistory();
         var writer = $"{member.Path} {control.SystemId} {history.Timeline} {string.Join(' ', history.Switches)}";
         var chain = await log.OpenChainAsync(name, writer, cancellationToken);
-        var warning = await log.SwitchAsync(chain, member.Path, cancellationToken);
+        var (warning, _) = await log.SwitchAsync(chain, member.Path, cancellationToken);
         var wal = Read(member, control, history);
         var plan = MemberWalPlan.Of(wal, Own());
         if (!chain.IsListed && plan.Gap is not null)

@@ -21,6 +21,14 @@ export function BinaryLogFields({ server, onChange }: { server: Server; onChange
         checked={server.binaryLog ?? false}
         onChange={(event) => onChange({ ...server, binaryLog: event.currentTarget.checked || undefined })}
       />
+      {server.binaryLog && (
+        <Checkbox
+          label="Accept statements"
+          description="Without binlog_format=ROW, a replay can give other rows than the server had."
+          checked={server.acceptStatements ?? false}
+          onChange={(event) => onChange({ ...server, acceptStatements: event.currentTarget.checked || undefined })}
+        />
+      )}
       {text('user', 'Database user', 'Default: root.')}
       {text('passwordSecret', 'Password secret', 'The name of a cluster secret. Default: no password.')}
       {text('optionFile', 'Option file', 'Instead of a secret: a file with the user and password under [client].')}

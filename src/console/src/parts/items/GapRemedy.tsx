@@ -27,7 +27,7 @@ export function GapRemedy({ item, gap }: { item: CoverageItem; gap: CoverageItem
     return <Link to={item.name === '*' ? '/fleet' : path`/fleet/${item.name}`}>Show in Fleet</Link>;
   if (gap.needsRoot) return <Text size="xs">A machine backup needs root. Accept the gap, or run as root.</Text>;
   if (gap.suspect) return <AcceptChange item={item.id} snapshot={gap.suspect} />;
-  if (gap.kind === 'suspect-change') return <Code>{gap.command}</Code>;
+  if (gap.kind === 'suspect-change' || gap.kind === 'data-dropped') return <Code>{gap.command}</Code>;
   if (gap.kind === 'point-missing' && gap.missingIn) return <AcceptLoss vault={gap.missingIn} />;
   if (gap.vault) return <Protect item={item.id} vault={gap.vault} />;
   const { job } = gap;

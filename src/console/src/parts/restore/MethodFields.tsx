@@ -158,6 +158,12 @@ export function MethodFields({ backup, draft, set }: FieldsProps) {
               description="One NAME=VALUE on each line, such as timezone=Europe/Berlin."
               {...text('serverOptions')}
             />
+            <Checkbox
+              label="Accept statements"
+              description="Replays rows that were changed by statements, although the result can differ."
+              checked={draft.acceptStatements}
+              onChange={(event) => set({ acceptStatements: event.currentTarget.checked })}
+            />
           </Stack>
         </details>
       )}

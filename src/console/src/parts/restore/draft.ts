@@ -76,6 +76,7 @@ export interface Draft extends RecoveryDraft {
   skipGtids: string;
   skipTables: string;
   serverOptions: string;
+  acceptStatements: boolean;
   /** The options of the volume scenario. */
   options: Record<string, string>;
 }
@@ -105,6 +106,7 @@ export function defaultDraft(backup: Backup): Draft {
     skipGtids: '',
     skipTables: '',
     serverOptions: '',
+    acceptStatements: false,
     options: { volume: volumes.length > 1 ? role : (volumes[0] ?? '') },
   };
 }
@@ -162,6 +164,7 @@ export function databaseOf(database: DatabaseWanted, draft: Draft): DatabaseWant
     skipGtids: listOf(draft.skipGtids, '\n'),
     skipTables: listOf(draft.skipTables, '\n'),
     serverOptions: listOf(draft.serverOptions, '\n'),
+    acceptStatements: draft.acceptStatements || undefined,
   };
   if (draft.method !== 'dump') return { ...wanted, replaceSource: draft.replaceSource };
   return { ...wanted, only: draft.only.trim(), tables: listOf(draft.tables, ',') };
