@@ -2,7 +2,7 @@ using Holdfast.Blocks.Machines;
 
 namespace Holdfast.Blocks.Tests.Machines;
 
-[Tier(Tier.Quick), Area(Area.Images)]
+[Tier(Tier.Integration), Area(Area.Images)]
 public sealed class GuestLabelTests
 {
     [Theory]

@@ -7,7 +7,7 @@ using Holdfast.Sync.Tests.Support;
 namespace Holdfast.Sync.Tests.Permissions;
 
 /// <summary>Two machines on which anna and ben have each other's numbers.</summary>
-[Tier(Tier.Quick), Area(Area.Sync)]
+[Tier(Tier.Integration), Area(Area.Sync)]
 public sealed class OwnerTests : IDisposable
 {
     private readonly SyncFixture _sync = new();
