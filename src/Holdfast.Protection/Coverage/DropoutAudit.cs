@@ -55,20 +55,22 @@ internal sealed class DropoutAudit(IBlobSource vault, FileBackupRequest request,
             ];
             HashSet<string> before = [.. Below(_tableBefore.Select(one => one.Target))];
             HashSet<string> after = [.. Below(table.Select(one => one.Target))];
-            var open = OpenIn(source.Path)
-                .Where(one =>
-                    one.IsMount ? IsAbsent(one.Path) : skips.Exists(skip => PathParts.IsIn(skip.Path, one.Path))
-                )
-                .ToList();
-            dropouts.AddRange(open);
-
-            foreach (var path in last.Facts.Mounts.Where(path => PathParts.IsIn(path, source.Path) && IsAbsent(path)))
+            List<Dropout> open = [];
+            var known = OpenIn(source.Path).ToList();
+            var recorded =
+                from path in last.Facts.Mounts
+                where PathParts.IsIn(path, source.Path)
+                select new Dropout(path, IsMount: true, last.Time, last.ShortId);
+            foreach (var one in known.Concat(recorded).OrderBy(one => one.Path.Length))
             {
-                var leftNothing = after.Contains(path) || DirectoryListing.IsEmpty(path);
-                if (leftNothing && await _history.LevelAtAsync(source.Path, path, token) > ContentLevel.None)
-                    dropouts.Add(new(path, IsMount: true, last.Time, last.ShortId));
+                // Nothing can be seen below a lost mount, and what was there need not return with it.
+                var isHidden = open.Exists(outer => outer.IsMount && PathParts.IsIn(one.Path, outer.Path));
+                var isGone = isHidden || (one.IsMount ? IsAbsent(one.Path) : IsSkipped(one.Path));
+                if (isGone && (known.Contains(one) || await HasLeftAsync(one.Path, isHidden)))
+                    open.Add(one);
             }
 
+            dropouts.AddRange(open);
             var left = new SkippedPaths();
             foreach (var (path, _) in skips.Where(skip => HadSameRule(last.Facts.Coverage!, skip.Rule)))
             {
@@ -86,6 +88,12 @@ internal sealed class DropoutAudit(IBlobSource vault, FileBackupRequest request,
 
             IEnumerable<string> Below(IEnumerable<string> targets) =>
                 targets.Where(one => DeviceMounts.IsBelow(one, real)).Select(one => Join(source.Path, one, real));
+
+            bool IsSkipped(string path) => skips.Exists(skip => PathParts.IsIn(skip.Path, path));
+
+            async Task<bool> HasLeftAsync(string path, bool isHidden) =>
+                (isHidden || after.Contains(path) || DirectoryListing.HasNoFiles(path))
+                && await _history.LevelAtAsync(source.Path, path, token) > ContentLevel.None;
 
             bool IsAbsent(string path) =>
                 !(before.Contains(path) && after.Contains(path)) && !IsExcluded(path) && BytePaths.IsDirectory(path);

@@ -15,7 +15,7 @@ public sealed record SourceFinding(string Path, string Reason, bool IsMissed)
     public static SourceFinding Unmounted(Model.Points.Dropout mount) =>
         new(mount.Path, mount.Reason, IsMissed: true)
         {
-            Advice = "Mount it. If it is gone on purpose, exclude the path or remove the mount point",
+            Advice = "Mount it. If it is gone on purpose, exclude it, remove the mount point or accept the change",
         };
 
     /// <inheritdoc/>

@@ -153,7 +153,7 @@ public sealed class HeldMachine : IAsyncDisposable
         string[] configured = [.. fstab.Select(path => BytePaths.Resolve(path) ?? path)];
         return from volume in AbsentVolume.Find(Description, configured, earlier)
             where !filter.LeavesOut(volume.MountPoint)
-            select volume.ToFinding(!allowEmpty && DirectoryListing.IsEmpty(volume.MountPoint));
+            select volume.ToFinding(!allowEmpty && DirectoryListing.HasNoFiles(volume.MountPoint));
     }
 
     /// <summary>Whether a finding is about a volume that is empty only because the recovery key protects its files.</summary>

@@ -50,12 +50,12 @@ internal static unsafe class DirectoryListing
         return names;
     }
 
-    /// <summary>False also for what cannot be listed.</summary>
-    public static bool IsEmpty(string path)
+    /// <summary>Whether it holds only directories, at any depth. False for what cannot be listed.</summary>
+    public static bool HasNoFiles(string path)
     {
         try
         {
-            return Read(LinuxPath.Of(path)).Count == 0;
+            return Read(LinuxPath.Of(path)).TrueForAll(name => HasNoFiles($"{path}/{name}"));
         }
         catch (LinuxError)
         {

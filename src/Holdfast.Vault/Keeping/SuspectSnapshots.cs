@@ -37,13 +37,13 @@ public static class SuspectSnapshots
 
         // One acceptance is for one change, so that accepting a dropout cannot release a suspect one.
         var own = dropouts.Where(dropout => dropout.Since == named.Time).ToList();
-        var accepted = own.Count > 0 || suspicion is not null ? own : dropouts;
+        var accepted = own.Count > 0 || suspicion is not null ? own : [.. dropouts.Intersect(named.Facts.Dropouts)];
         if (history is not [.., var newest] || (suspicion is null && accepted.Count == 0))
             throw new HoldfastException(
                 ErrorKind.Conflict,
                 "snapshot.not-suspect",
                 $"The history of snapshot {id} has no suspect change and no dropped data to accept.",
-                "'holdfast snapshots' marks the suspect snapshots."
+                "'holdfast snapshots' marks the suspect snapshots, and 'holdfast coverage' names dropped data."
             );
         if (accepted.Count > 0)
             return Repeat(record!, record!.Facts with { Dropouts = [.. dropouts.Except(accepted)] });

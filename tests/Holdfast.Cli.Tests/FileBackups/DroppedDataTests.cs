@@ -38,6 +38,7 @@ public sealed class DroppedDataTests : IAsyncLifetime
         await BackUpAsync();
         var last = await BackUpAsync();
         Unmount();
+        Directory.CreateDirectory($"{Below}/logs"); // As a service does when it starts.
 
         await BackUpAsync(exit: 4, says: $"{Below} is no longer mounted");
         var newest = await BackUpAsync(exit: 4, says: last[..8]);
@@ -46,11 +47,35 @@ public sealed class DroppedDataTests : IAsyncLifetime
         if (decision == "mount it")
             MountDisk();
         if (decision == "remove the mount point")
-            Directory.Delete(Below);
+            Directory.Delete(Below, recursive: true);
         string[] exclude = decision == "exclude it" ? ["--exclude", Below] : [];
         await BackUpAsync(options: decision == "accept it" ? ["--accept-change"] : exclude);
         newest = await BackUpAsync(options: exclude);
         Assert.Equal([newest], await KeepLastAsync());
+    }
+
+    [RootTheory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task An_inner_mount_stays_lost_when_only_the_outer_one_returns(bool isLostFirst)
+    {
+        MountDisk();
+        var inner = Directory.CreateDirectory($"{Below}/inner").FullName;
+        LoopVolume.Run("mkfs.ext4", "-q", _vault["second"], "8M");
+        LoopVolume.Run("mount", "-o", "loop", _vault["second"], inner);
+        _vault.Write("data/below/letter", "a");
+        _vault.Write("data/below/inner/invoice", "42");
+        var last = await BackUpAsync();
+        LoopVolume.UnmountWhenIdle(inner);
+        if (isLostFirst)
+            await BackUpAsync(exit: 4);
+        Unmount();
+        await BackUpAsync(exit: 4);
+        MountDisk();
+
+        await BackUpAsync(exit: 4, says: $"{inner} is no longer mounted");
+
+        Assert.Contains(last, await KeepLastAsync());
     }
 
     [RootTheory]

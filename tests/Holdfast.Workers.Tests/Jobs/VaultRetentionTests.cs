@@ -308,6 +308,25 @@ public sealed class VaultRetentionTests
         Assert.Equal(["files-2", "files-4"], PlanCopy(claim, all, []).Wanted.Select(snapshot => snapshot.Id));
     }
 
+    [Fact]
+    public void Accepting_one_dropout_twice_does_not_accept_another()
+    {
+        Dropout[] both = [new("/a", IsMount: false, TimeOf(1), "1"), new("/b", IsMount: true, TimeOf(2), "2")];
+        List<Snapshot> all = [With(1), With(2, both[0]), With(3, both)];
+
+        all.Add(SuspectSnapshots.Accept(all[0].Id, all) with { Id = new('4', 64) });
+
+        Assert.Equal([both[1]], all[^1].Facts.Dropouts);
+        Assert.Throws<HoldfastException>(() => SuspectSnapshots.Accept(all[0].Id, all));
+
+        static Snapshot With(int day, params Dropout[] dropouts) =>
+            Files(day) with
+            {
+                Id = new((char)('0' + day), 64),
+                Facts = Files(day).Facts with { Coverage = new() { Tree = "" }, Dropouts = dropouts },
+            };
+    }
+
     private static Snapshot Suspect(int day, int since) =>
         Files(day) with
         {
