@@ -59,7 +59,7 @@ public sealed record VolumeBackupResult
                 ErrorKind.Conflict,
                 "backup.incomplete",
                 $"{Problem}, so the snapshot is incomplete.",
-                "Stop what writes to the image, or put it on LVM, btrfs or XFS. Finish an instant restore first.");
+                "Back it up again once nothing writes to it. A volume snapshot of LVM, btrfs or XFS holds it still.");
 
     /// <summary>Gives up what only the parent needed. After the snapshot is recorded, and not before: until then the next backup continues the parent.</summary>
     public void Commit()

@@ -49,7 +49,8 @@ internal static class BackendErrors
         new(ErrorKind.Forbidden, "vault.login-refused",
             $"The server of the vault {backend.Location} rejected the user name or password.",
             "Check the user, the password, and the path that the user may access. "
-                + "The server's account must also be able to read the vault's files.", inner);
+                + "The server's account must also be able to read the vault's files. "
+                + "A vault server without users admits only its own account and root.", inner);
 
     public static HoldfastException Untrusted(IVaultBackend backend, string reason, Exception? inner) =>
         new(ErrorKind.Forbidden, "vault.untrusted", $"The server of the vault {backend.Location} cannot be trusted: {reason.TrimEnd('.')}.", "Give its certificate authority with --cacert or RESTIC_CACERT (also for jobs). Check that the address serves HTTPS.", inner);

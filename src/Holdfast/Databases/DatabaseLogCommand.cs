@@ -47,9 +47,12 @@ internal static class DatabaseLogCommand
                 run.Surroundings.Time,
                 cancellationToken
             );
-            var (result, _, warning) = await server.SaveLogAsync(vault.Repository, held, null, cancellationToken);
+            var saved = await server.SaveLogAsync(vault.Repository, held, null, cancellationToken);
+            var (result, _, warning) = saved;
             if (warning is not null)
                 run.Report.WarnAll([warning]);
+            if (saved.StatementProblem is { } problem)
+                run.Report.WarnAll([problem]);
             if (result is null)
             {
                 run.Report.Info($"The {(run.Has(spool) ? "spool" : "server")} has no new {log}.");

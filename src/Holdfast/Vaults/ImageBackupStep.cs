@@ -34,7 +34,8 @@ internal static class ImageBackupStep
             foreach (var (file, _) in result.BackingFiles) run.Report.Info($"Backing file: {run.Report.Name(file)}");
             if (snapshot.Parent is not null && isFull) run.Report.Info($"Everything was read: {result.MapReason}.");
             run.Report.Info(string.Create(CultureInfo.InvariantCulture, $"Added to the vault: {SizeText.Format(added)} ({SizeText.Format(packed)} stored) in {elapsed:h\\:mm\\:ss\\.f}"));
-            run.Report.Info($"The snapshot {snapshot.ShortId} is saved.");
+            var mark = snapshot.Facts.IsIncomplete ? " and marked incomplete" : "";
+            run.Report.Info($"The snapshot {snapshot.ShortId} is saved{mark}.");
         });
     }
 }

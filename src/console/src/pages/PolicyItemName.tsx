@@ -132,7 +132,7 @@ export function DatabaseServerFields({ thing, user, onChange }: Props) {
           {engineOf(server.engine)?.usesSpool && (
             <FolderInput
               label="WAL archive directory"
-              description={`For point-in-time recovery. Set archive_mode = on and ${archiveCommand(server.spool)}.`}
+              description="Where archive_command copies WAL. Needed for point-in-time recovery."
               {...place}
               value={server.spool ?? ''}
               onChange={(spool) => onChange({ ...thing, server: { ...server, spool: spool || undefined } })}
@@ -143,6 +143,3 @@ export function DatabaseServerFields({ thing, user, onChange }: Props) {
     </SimpleGrid>
   );
 }
-
-const archiveCommand = (spool?: string | null) =>
-  `archive_command = '/opt/holdfast/current/holdfast-leash archive --spool ${spool ?? 'DIRECTORY'} "%p"'`;

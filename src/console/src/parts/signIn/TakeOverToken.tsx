@@ -15,7 +15,7 @@ export function TakeOverToken({ token }: { token: ApiToken }) {
         title: `Take over ${token.name}`,
         verb: 'Take over',
         children: (
-          <Text size="sm">The token keeps its secret. It then acts in your name, and ends with your access.</Text>
+          <Text size="sm">The token keeps its secret. It then works in your name, and ends with your access.</Text>
         ),
       }}
     >
