@@ -27,7 +27,7 @@ public sealed class ArchitectureTests
     [InlineData(
         "Holdfast.DisasterRecovery",
         "DeclarationReader Dependencies DiskEncryption DiskInspector MachineGauge MemberPaths RecoveryKey "
-            + "ReplacementToken SpecCompiler"
+            + "ReplacementToken ServerAccess SpecCompiler"
     )]
     public void A_service_uses_only_the_agents_stateless_readers(string assembly, string types) =>
         Assert.Equal(types, string.Join(' ', TypesUsedBy(assembly, "Holdfast.Agent").Order()));

@@ -6,6 +6,7 @@ namespace Holdfast.Cli.Tests;
 public sealed class UpgradeTests
 {
     private const string Walk = "POST /v1/upgrade?finish=false";
+    private const string Check = "GET /v1/upgrade?blockers=true";
 
     [Fact]
     public async Task A_walk_that_restarts_the_agent_it_was_asked_of_goes_on_when_another_answers()
@@ -47,14 +48,17 @@ public sealed class UpgradeTests
     public async Task What_every_node_runs_is_shown_without_touching_any()
     {
         await using var agent = await FakeAgent.StartAsync();
-        agent.On("GET /v1/upgrade", """{"format":1,"newest":2,"nodes":[{"node":"a","agent":"1","leash":"1","installed":"2","format":1},{"node":"b","agent":null,"leash":null,"installed":null,"format":null}]}""");
+        agent.On(Check, """
+            {"format":1,"newest":2,"nodes":[{"node":"a","agent":"1","leash":"1","installed":"2","format":1},
+            {"node":"b","agent":null,"leash":null,"installed":null,"format":null}]}
+            """);
 
         var ran = await agent.RunAsync("cluster", "upgrade", "--check");
 
         Assert.Equal(0, ran.Exit);
         Assert.Contains("not responding", ran.Out, StringComparison.Ordinal);
         Assert.Contains("The cluster uses record format 1; this build reads up to 2.", ran.Out, StringComparison.Ordinal);
-        Assert.Equal("GET /v1/upgrade", Assert.Single(agent.Asked));
+        Assert.Equal(Check, Assert.Single(agent.Asked));
     }
 
     [Fact]

@@ -55,7 +55,7 @@ internal sealed class FakeLeash : ILeash
         await NoteAsync(request);
         var before = _held.GetValueOrDefault((request.Unit, UnitKind.Process));
         Hold(request.Unit, UnitKind.Process, request.Warrant, request.Tag is null ? before?.Tag ?? "" : "", before?.ProcessId ?? 0);
-        var result = IsReal ? await ExecuteAsync(request.Command) : OnRun(request);
+        var result = IsReal ? await ExecuteAsync(["env", .. request.Environment, .. request.Command]) : OnRun(request);
         if (result is { ExitCode: 0, TimedOut: false } && request.Tag is { } tag)
             Hold(request.Unit, UnitKind.Process, request.Warrant, tag, before?.ProcessId ?? 0);
         return result;

@@ -45,7 +45,7 @@ public sealed class RecoveryDeclarationTests : IDisposable
     )]
     [InlineData(
         $"{Iscsi}, {Vault}, snapshots: [ab, cd], address: '::1', port: 3261, write-cache: yes, depends-on: [disk]",
-        "iscsi serve ab cd --listen=[::1]:3261 --iqn=iqn.2026-01.test:a --state=/d/s --write-cache "
+        "iscsi serve ab cd --no-auth --listen=[::1]:3261 --iqn=iqn.2026-01.test:a --state=/d/s --write-cache "
             + "--vault=/v --password-file=/d/key"
     )]
     [InlineData(

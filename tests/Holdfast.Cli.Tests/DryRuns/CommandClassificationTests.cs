@@ -83,7 +83,7 @@ public sealed class CommandClassificationTests
         scheduler: start
         sso: link
         sync: pause resume
-        token: create
+        token: create transfer
         user: add
         vault: copy create init repair rotate seed sheet
         vault key: add

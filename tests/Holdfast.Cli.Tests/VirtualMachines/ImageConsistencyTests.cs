@@ -20,7 +20,8 @@ public sealed class ImageConsistencyTests
         File.SetLastWriteTimeUtc(image, new(2020, 1, 1));
         var idle = await scratch.RunAsync("backup", "--image", image);
 
-        Assert.Equal((0, 4, 0), (live.Exit, refused.Exit, idle.Exit));
+        Assert.Equal((0, 4, 4), (live.Exit, refused.Exit, idle.Exit));
+        Assert.Contains("is open for writing", idle.Error, StringComparison.Ordinal);
         Assert.Contains("A running virtual machine writes", refused.Error, StringComparison.Ordinal);
         Assert.Matches("consistency=live.*consistency=crash", scratch.Restic("snapshots", "--json"));
     }

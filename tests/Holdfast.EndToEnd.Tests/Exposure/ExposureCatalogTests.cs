@@ -25,7 +25,7 @@ public sealed class ExposureCatalogTests
                 .Split(Read("commands.md"), "(?m)^#+ holdfast ")
                 .Where(section => Regex.IsMatch(section, @"(?m)\A.*\bserve|^\| `--(listen|vnc|allow-other)[ `]"))
                 .Select(section => section[..section.IndexOf('\n')])
-                .Where(command => command != "sync serve") // It uses standard input and output.
+                .Where(command => command is not ("sync serve" or "vault-server user")) // These do not listen.
                 .Order(),
             ExposureCatalog.Commands.Keys.Order()
         );

@@ -22,7 +22,13 @@ public sealed class ApprovalDeskTests : IDisposable
 
         Assert.Equal((ApprovalState.Done, "Role orders is deleted."), (done.State, done.Outcome));
         Assert.Equal("berta", Assert.Single(_world.Done).DecidedBy);
-        Assert.Equal([$"anna requested approval ({asked.Id}): Delete a role: orders", $"berta approved Delete a role: orders ({asked.Id}), requested by anna"], _world.Store.Audit);
+        Assert.Equal(
+            [
+                $"anna requested approval ({asked.Id}): Delete a role: orders",
+                $"berta approved Delete a role: orders ({asked.Id}), requested by anna",
+                $"anna Delete a role: orders ({asked.Id}), approved by berta",
+            ],
+            _world.Store.Audit);
         Assert.Equal("approval.decided", (await Assert.ThrowsAsync<HoldfastException>(() => desk.ApproveAsync(asked.Id, Berta, asked.Digest, default))).Code);
         Assert.Equal("approval.decided", (await Assert.ThrowsAsync<HoldfastException>(() => _world.Desk().ApproveAsync(asked.Id, Berta, asked.Digest, default))).Code);
         Assert.Single(_world.Done);

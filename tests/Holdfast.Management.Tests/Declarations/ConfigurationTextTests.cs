@@ -24,7 +24,7 @@ public sealed class ConfigurationTextTests
               iexclude: [x], exclude-file: [/x], iexclude-file: [/x], exclude-if-present: [x], exclude-caches: on,
               exclude-larger-than: 1G, sql-server: { database: d },
               server: { engine: mysql, data: /d, spool: /s, user: u, socket: /k, binary-log: on, option-file: /o,
-                        password-secret: s, clone-directory: /c, programs: /p } }
+                        password-secret: s, clone-directory: /c, programs: /p, accept-statements: on } }
         fleet:
           - { name: n, machines: m, label: l, paths: [/p], command: c, file: f, min-size: 1M, whole-machine: on,
               sql-server: { database: d }, image: /i, database: d, data: /d, engine: mysql, allow-empty: on,

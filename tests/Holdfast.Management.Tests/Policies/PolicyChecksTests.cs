@@ -65,11 +65,12 @@ public sealed class PolicyChecksTests
     }
 
     [Theory]
-    [InlineData("s3:https://s3.example/b", null, null, null, "may cost money")]
+    [InlineData("s3:https://s3.example/b", null, null, "95M", "at most 100 MB a day")]
+    [InlineData("s3:https://s3.example/b", "every 1h", null, null, "may cost money")]
     [InlineData("s3:https://s3.example/b", null, "4%", "4%", null)]
     [InlineData("/srv/far", null, "none", null, null)]
     [InlineData("/srv/far", "off", null, null, "is off")]
-    public void Reading_can_be_chosen_and_is_off_where_it_costs_money(
+    public void Reading_can_be_chosen_and_is_small_where_it_costs_money(
         string location,
         string? check,
         string? read,

@@ -95,20 +95,21 @@ public sealed class DamagedVaultTests(HealthyVault healthy) : IClassFixture<Heal
     }
 
     [Theory]
-    [InlineData(DamagedPart.Index, 4, "vault.damaged")] // It would store again what that file lists.
-    [InlineData(DamagedPart.Snapshot, 0, "")]
-    [InlineData(DamagedPart.Lock, 0, "")]
-    [InlineData(DamagedPart.PackHeader, 0, "")]
-    [InlineData(DamagedPart.DataBlob, 0, "")]
-    [InlineData(DamagedPart.TreeBlob, 0, "")]
-    public async Task A_backup_goes_on_where_it_can_and_says_why_where_it_cannot(DamagedPart part, int exit, string code)
+    [InlineData(DamagedPart.Index)]
+    [InlineData(DamagedPart.Snapshot)]
+    [InlineData(DamagedPart.Lock)]
+    [InlineData(DamagedPart.PackHeader)]
+    [InlineData(DamagedPart.DataBlob)]
+    [InlineData(DamagedPart.TreeBlob)]
+    public async Task A_backup_goes_on(DamagedPart part)
     {
         var (vault, _) = await healthy.DamageAsync(_scratch["vault"], part);
 
-        var backup = await Tools.HoldfastAsync("backup", "--vault", vault, healthy.First);
+        await Tools.SucceedAsync("backup", "--vault", vault, healthy.Second);
 
-        Assert.True(exit == backup.ExitCode, backup.ToString());
-        if (exit != 0) Assert.Contains($"[{code}]", backup.Errors, StringComparison.Ordinal);
+        if (part != DamagedPart.Index) return;
+        await Tools.SucceedAsync("restore", "--vault", vault, "--target", _scratch["restored"], "latest");
+        Assert.Equal(SourceTree.DigestOf(healthy.Second), SourceTree.DigestOf(_scratch["restored"] + healthy.Second));
     }
 
     [Fact]

@@ -24,7 +24,7 @@ public sealed class PermissionTests : IDisposable
         await A.ShellAsync(
             """
             echo x > file; chmod 700 .; setfacl -m u:77:rx .; if [ $EUID = 0 ]; then chown 12:34 .; fi
-            rmdir ../b; setfacl -d -m u:88:rwx ..; chmod 751 ../c
+            rmdir ../b; setfacl -d -m u:88:rwx ..; chmod 710 ../c
             """
         );
 
@@ -32,7 +32,7 @@ public sealed class PermissionTests : IDisposable
         await _sync.SyncAsync(SyncRule.Mirror, A, _sync.C);
 
         Assert.Equal(await A.ShellAsync("getfacl -n ."), await B.ShellAsync("getfacl -n ."));
-        Assert.Equal("751", await _sync.C.ShellAsync("stat -c %a ."));
+        Assert.Equal("710", await _sync.C.ShellAsync("stat -c %a ."));
         await using var source = A.Connect();
         var described = await source.DescribeAsync(default);
         var request = Request with { RootMetadata = WireDecoder.Decode(WireEncoder.Encode(described)).RootMetadata };

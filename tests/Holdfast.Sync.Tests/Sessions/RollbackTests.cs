@@ -107,7 +107,7 @@ public sealed class RollbackTests : IDisposable
         var bytes = new Cursor(new(1), new(2), "/", 3, 4, 4, 5, 6, []) { OwnLosses = losses }.Encode();
 
         Assert.Equal(losses, Cursor.Decode(bytes)?.OwnLosses);
-        Assert.Equal(new Losses(1, 0, 9), Cursor.Decode(bytes.AsMemory(..^17))?.OwnLosses);
+        Assert.Equal(new Losses(1, 0, 9), Cursor.Decode(bytes.AsMemory(..^18))?.OwnLosses);
     }
 
     public void Dispose() => _sync.Dispose();

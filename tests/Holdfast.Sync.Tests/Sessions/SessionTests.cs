@@ -255,9 +255,9 @@ public sealed class SessionTests
         var bytes = new Cursor(new(1), new(2), "/srv", 3, 4, 4, 5, 6, [SyncPath.Parse("a/b")]).Encode();
         Assert.Equal("a/b", Assert.Single(Cursor.Decode(bytes)!.Pending).ToText());
 
-        // Without its last 17 bytes, it is a whole cursor of release 448f6733.
+        // Without its last 18 bytes or its last one, it is a whole cursor of release 448f6733 or ceb5af3c.
         for (var length = 0; length < bytes.Length; length++)
-            Assert.Equal(length == bytes.Length - 17, Cursor.Decode(bytes.AsMemory(0, length)) is not null);
+            Assert.Equal(bytes.Length - length is 18 or 1, Cursor.Decode(bytes.AsMemory(0, length)) is not null);
         var random = new Random(1);
         for (var i = 0; i < 2000; i++)
         {

@@ -107,7 +107,7 @@ public sealed class RestBackendTests : BackendContract
         var errors = new[]
         {
             await Assert.ThrowsAsync<HoldfastException>(() => backend.SaveAsync(file, content, Never)),
-            await Assert.ThrowsAsync<HoldfastException>(() => backend.LoadAsync(file, Never)),
+            await Assert.ThrowsAnyAsync<HoldfastException>(() => backend.LoadAsync(file, Never)),
             await Assert.ThrowsAsync<HoldfastException>(() => backend.RemoveAsync(file, Never)),
         };
 
@@ -127,7 +127,8 @@ public sealed class RestBackendTests : BackendContract
         });
         await using var backend = new RestBackend(new(server.Address, null, null), new());
 
-        var error = await Assert.ThrowsAsync<HoldfastException>(() => backend.LoadAsync(Make(VaultFileKind.Pack, 1).File, Never));
+        var file = Make(VaultFileKind.Pack, 1).File;
+        var error = await Assert.ThrowsAsync<FileFaultException>(() => backend.LoadAsync(file, Never));
 
         Assert.Equal("vault.unreachable", error.Code);
     }

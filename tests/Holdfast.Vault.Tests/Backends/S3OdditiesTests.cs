@@ -100,7 +100,7 @@ public sealed class S3OdditiesTests : IAsyncLifetime
             return Answers.TextAsync(
                 http,
                 "application/xml",
-                $"<ListBucketResult>{string.Concat(listed)}</ListBucketResult>"
+                $"<ListBucketResult><Name>bucket</Name>{string.Concat(listed)}</ListBucketResult>"
             );
         }
 

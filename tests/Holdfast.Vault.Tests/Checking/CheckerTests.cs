@@ -203,7 +203,7 @@ public sealed class CheckerTests : IAsyncLifetime
 
         Assert.Equal(3, chosen.Count);
         Assert.Subset(chosen.ToHashSet(), new HashSet<BlobId> { Some.Id(3), Some.Id(7) });
-        Assert.Equal(2, ReadSubset.Parse("150").Choose(packs, _ => null, new Random(1)).Count);
+        Assert.Equal(2, ReadSubset.Parse("250").Choose(packs, _ => null, new Random(1)).Count);
     }
 
     [Theory]

@@ -76,7 +76,7 @@ public sealed class IndexCacheTests : IAsyncLifetime, IDisposable
 
         await ReplaceAsync(file, new byte[length - 1]);
         for (var load = 0; load < 2; load++)
-            await Assert.ThrowsAsync<HoldfastException>(() => vault.LoadIndexAsync(default));
+            await Assert.ThrowsAsync<HoldfastException>(() => vault.LoadIndexAsync(unreadable: null, default));
     }
 
     [Fact]

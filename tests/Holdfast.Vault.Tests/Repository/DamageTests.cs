@@ -162,7 +162,7 @@ public sealed class DamageTests
     private static async Task ReadAllAsync(MemoryBackend backend)
     {
         await using var vault = await TestVault.OpenAsync(backend);
-        await vault.LoadIndexAsync(default);
+        await vault.LoadIndexAsync(unreadable: null, default);
         foreach (var snapshot in await TestVault.FilesAsync(backend, VaultFileKind.Snapshot)) await vault.LoadUnpackedAsync(snapshot, default);
         for (var piece = 0; piece < 20; piece++) await vault.LoadAsync(BlobKind.Data, BlobId.Of(TestVault.Piece(piece)), default);
     }
