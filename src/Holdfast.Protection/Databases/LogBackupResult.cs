@@ -19,6 +19,8 @@ public sealed record LogBackupResult(
     /// <summary>Gets why a replay of the binary log will be refused; null if it will not.</summary>
     public string? StatementProblem { get; init; }
 
+    public IReadOnlyList<string> Warnings => [.. new[] { Warning, StatementProblem }.OfType<string>()];
+
     /// <summary>Gets whether the run listed the vault's snapshots, as one run in each hour does.</summary>
     public bool HasListed { get; init; }
 

@@ -48,12 +48,8 @@ internal static class DatabaseLogCommand
                 cancellationToken
             );
             var saved = await server.SaveLogAsync(vault.Repository, held, null, cancellationToken);
-            var (result, _, warning) = saved;
-            if (warning is not null)
-                run.Report.WarnAll([warning]);
-            if (saved.StatementProblem is { } problem)
-                run.Report.WarnAll([problem]);
-            if (result is null)
+            run.Report.WarnAll(saved.Warnings);
+            if (saved.Stored is not { } result)
             {
                 run.Report.Info($"The {(run.Has(spool) ? "spool" : "server")} has no new {log}.");
                 return;

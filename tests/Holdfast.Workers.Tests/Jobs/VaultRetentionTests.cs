@@ -323,7 +323,11 @@ public sealed class VaultRetentionTests
             Files(day) with
             {
                 Id = new((char)('0' + day), 64),
-                Facts = Files(day).Facts with { Coverage = new() { Tree = "" }, Dropouts = dropouts },
+                Facts = Files(day).Facts with
+                {
+                    Coverage = new() { Tree = "" },
+                    Dropouts = dropouts,
+                },
             };
     }
 

@@ -85,7 +85,7 @@ internal sealed class DatabaseWorker(TimeProvider time) : SnapshotWorker<Databas
     private WorkerMessage.Result WalResultOf(DatabaseJob job, LogBackupResult saved, long begun, WorkerTalk talk)
     {
         var ended = ResultOf(job, saved.Stored, begun, talk);
-        foreach (var warning in new[] { saved.Warning, saved.StatementProblem }.OfType<string>())
+        foreach (var warning in saved.Warnings)
         {
             talk.Log("warning: " + warning);
             if (ended.Completed)
