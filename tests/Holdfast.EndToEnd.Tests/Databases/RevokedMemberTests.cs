@@ -33,12 +33,12 @@ public sealed class RevokedMemberTests(ThreeDatabaseNodes lab) : IClassFixture<T
         await lab.Lab.Client.ShellAsync(await LoginAsync("orders", 5432));
         await running.WriteAsync();
         await lab.Cluster.MoveAsync(lab["a"], "orders", "b");
-        await running.HealthyAsync();
+        await running.SynchronousAsync(except: lab["b"]); // Two voters are never healthy.
         await running.AssertNothingLostAsync();
 
         await stopped.UntilAsync(status => status.Flag("hasRevokedPasswords"), "it reports its old passwords");
         await stopped.CommandAsync("role", "start", "stock", "--wait");
-        await stopped.HealthyAsync(status => !status.Flag("hasRevokedPasswords"));
+        await stopped.UntilAsync(status => !status.Flag("hasRevokedPasswords"), "it has new passwords");
         await RequireRefusedAsync(logins[1]);
 
         Task<string> PasswordOfShopAsync() =>

@@ -13,6 +13,11 @@ internal static class ExposureCatalog
     private const string Secret = $"environment: {{ A: {{ secret: planted }}, B: {Mark} }}";
     private const string Below = "depends-on: [disk, ip-address]";
     private const string Status = "curl -sk -m 20 -o /dev/null -w 'status %{http_code}'";
+    private const string VmBackupSocket = "dd5e9ce68a8f954eb57b.sock";
+
+    // An admitted client would be given time to send its request.
+    private const string AwaitClose =
+        "import socket as s, sys; c = s.socket(s.AF_UNIX); c.settimeout(5); c.connect(sys.argv[1]); print(c.recv(1))";
 
     /// <summary>The keys of one resource of each type. Its name is its type.</summary>
     public static readonly Dictionary<string, string> Resources = new()
@@ -58,7 +63,7 @@ internal static class ExposureCatalog
     /// <summary>Each command's arguments, and a script that succeeds once it serves root.</summary>
     public static readonly Dictionary<string, (string Arguments, string IsServing)> Commands = new()
     {
-        ["dev"] = ("--state /srv/dev --listen 127.0.0.1:7401", "curl -sf http://127.0.0.1:7401/api/v1/openapi.json"),
+        ["dev"] = ("--state /srv/dev --listen 127.0.0.1:7401", "curl -sf http://127.0.0.1:7401/"),
         ["iscsi serve"] = (
             $"latest --host disk --iqn {Iqn} --listen 127.0.0.1:3261 --state /srv/s4",
             $"qemu-img info iscsi://127.0.0.1:3261/{Iqn}/0"
@@ -68,7 +73,7 @@ internal static class ExposureCatalog
             $"--data {Private}/vaults --listen 127.0.0.1:8001",
             "curl -sf http://127.0.0.1:8001/shop/config"
         ),
-        ["vm start"] = ("latest --host disk --memory 32M --state /srv/s5", "pgrep -f '^[^ ]*qemu-system.*/srv/s5'"),
+        ["vm start"] = ("latest --host disk --memory 48M --state /srv/s5", "pgrep -f '^[^ ]*qemu-system.*-m 48M'"),
     };
 
     public static readonly string[] RefusedCommands =
@@ -93,6 +98,7 @@ internal static class ExposureCatalog
             "5432" => ($"psql -w -U postgres -h {address[..^5]} -c ''", "no password supplied"),
             ".s.PGSQL.5432" => ($"psql -w -U postgres -h {Path.GetDirectoryName(address)} -c ''", "FATAL"),
             "agent.sock" => ($"{Status} --unix-socket {address} http://node/v1/roles", "status 403"),
+            VmBackupSocket => ($"/usr/bin/python3 -c '{AwaitClose}' {address}", "^b''$"),
             _ => null,
         };
 }

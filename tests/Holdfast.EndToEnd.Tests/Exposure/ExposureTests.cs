@@ -101,6 +101,7 @@ public sealed class ExposureTests(ExposureTests.Nodes lab) : IClassFixture<Expos
         // The host's shell would show the planted declaration in its own arguments.
         await File.WriteAllTextAsync(lab.PathOfShared("all.yaml"), Role(Resources));
         await lab.Cluster.CommandAsync(Host, "apply", "-f", "/opt/beats/all.yaml");
+        File.Delete(lab.PathOfShared("all.yaml"));
         await lab.OnlineAsync("all", Host);
         foreach (var (name, keys) in OwnRoles)
         {
